@@ -43,7 +43,7 @@ func readChanges(file, commit string) ([]*change, error) {
 		switch m := changeLine.FindStringSubmatch(line); {
 		case line == "" || line[0] == '#':
 		case m != nil:
-			applies, err := namesCommit(m[1], commit)
+			applies, err := namesCommit(m[1], commit, releasedCommits)
 			if err != nil {
 				return nil, fmt.Errorf("%s:%d: %w", file, i+1, err)
 			}

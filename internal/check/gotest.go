@@ -37,8 +37,6 @@ type testResults struct {
 	passed, failed int
 	// skipped counts how often a test or its subtests were skipped.
 	skipped map[skippedTest]int
-	// outcomes has "pass", "fail" or "skip" for each test that has ended, without subtests.
-	outcomes map[testID]string
 	// verbose also prints the output of tests that pass, as it comes.
 	verbose bool
 }
@@ -114,13 +112,6 @@ func (r *testResults) add(id testID, action string, output []string, out io.Writ
 	defer r.mu.Unlock()
 
 	name, _, isSubtest := strings.Cut(id.name, "/")
-	if r.outcomes == nil {
-		r.outcomes = map[testID]string{}
-	}
-	if !isSubtest {
-		r.outcomes[id] = action
-	}
-
 	switch action {
 	case "pass":
 		if !isSubtest {

@@ -36,7 +36,6 @@ type options struct {
 	releaseAs string
 	pinTo     string
 	tested    bool
-	changed   bool
 	files     []string
 }
 
@@ -51,7 +50,6 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.StringVar(&o.releaseAs, "release", "", "instead of the gate, prepare the release of this `version`: set the requirements of the nested modules, build the binaries, and print the tags to push")
 	fs.StringVar(&o.pinTo, "pin", "", "instead of the gate, let the nested modules require this `commit` of the root module, so that go get works without a tag")
 	fs.BoolVar(&o.tested, "tested", false, "read the output of go test -json ./... from standard input, instead of running these tests")
-	fs.BoolVar(&o.changed, "changed", false, "-deep=released omits the tests that the checkout still has unchanged, which the gate runs")
 	fs.StringVar(&files, "files", "", "-deep=released tests only these `packages`, separated by commas")
 	if err := fs.Parse(args); err != nil {
 		return o, err

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestDigestsOfTests(t *testing.T) {
+func TestTextsOfTests(t *testing.T) {
 	const source = `package p_test
 
 import (
@@ -29,7 +29,6 @@ func init() { _ = 1 }
 // TestUses has a comment.
 func TestUses(t *testing.T) { helper(); rand.Int() }
 
-func TestReads(t *testing.T) { open("testdata/a") }
 
 func FuzzAlone(f *testing.F) {}
 
@@ -37,35 +36,31 @@ func Example() {
 	// Output: old
 }
 `
-	names := []string{"Example", "FuzzAlone", "TestReads", "TestUses"}
-	digestsOf := func(source string, testdata digest) map[string]digest {
-		digests, err := digestTests(map[string][]byte{"a_test.go": []byte(source)}, testdata)
-		if err != nil || len(digests) != len(names) {
-			t.Fatal(digests, err)
+	names := []string{"Example", "FuzzAlone", "TestUses"}
+	textsOf := func(source string) map[string]string {
+		texts, err := textsOfTests(map[string][]byte{"a_test.go": []byte(source)})
+		if err != nil || len(texts) != len(names) {
+			t.Fatal(texts, err)
 		}
-		return digests
+		return texts
 	}
-	before := digestsOf(source, digest{})
+	before := textsOf(source)
 
 	for name, tc := range map[string]struct {
 		from, to string
-		testdata digest
 		differ   string
 	}{
 		"a comment":              {from: "has a comment", to: "says more"},
 		"an unused function":     {from: "func helper", to: "func unused() {}\n\nfunc helper"},
-		"a fixed seed":           {from: "func helper", to: "func init() { rapidseed.Fix() }\n\nfunc helper"},
 		"the test":               {from: "helper();", to: "helper(); helper();", differ: "TestUses"},
 		"a method of its fake":   {from: "return second", to: "return -second", differ: "TestUses"},
 		"a constant before iota": {from: "first = iota", to: "first = iota + 1", differ: "TestUses"},
 		"an import":              {from: "math/rand/v2", to: "math/rand", differ: "TestUses"},
 		"an expected output":     {from: "Output: old", to: "Output: new", differ: "Example"},
-		"testdata":               {testdata: digest{1}, differ: "FuzzAlone TestReads"},
-		"init":                   {from: "_ = 1", to: "_ = 2", differ: "Example FuzzAlone TestReads TestUses"},
-		"a build constraint":     {from: "package", to: "//go:build unix\n\npackage", differ: "Example FuzzAlone TestReads TestUses"},
+		"init":                   {from: "_ = 1", to: "_ = 2", differ: "Example FuzzAlone TestUses"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			after := digestsOf(strings.Replace(source, tc.from, tc.to, 1), tc.testdata)
+			after := textsOf(strings.Replace(source, tc.from, tc.to, 1))
 			var differ []string
 			for _, test := range names {
 				if after[test] != before[test] {

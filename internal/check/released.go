@@ -12,15 +12,18 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 )
 
-// releasedCommits are the commits whose external tests must pass with today's packages.
+// releasedCommits are the commits that users may have installed, the oldest first.
 var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f", "3942545", "8c48ebc", "d56642f", "f3436376"}
 
-// differencesFile lists the tests of releasedCommits that fail, and describes its own format.
+// suiteCommits are the released commits whose external tests and scenarios must pass with today's code. Keep f3436376
+// when you add a later one: only its suite tests the function host.Run fully.
+var suiteCommits = []string{"f3436376"}
+
+// differencesFile lists the tests of suiteCommits that fail, and describes its own format.
 const differencesFile = "internal/check/released/differences.txt"
 
 // difference is a line of differencesFile.
@@ -52,7 +55,7 @@ func readDifferences(file, commit string) ([]difference, error) {
 		if m == nil {
 			return nil, fmt.Errorf("%s:%d: want PACKAGE TEST text|addition|corrected|racy|traded: reason", file, i+1)
 		}
-		applies, err := namesCommit(m[3], commit)
+		applies, err := namesCommit(m[3], commit, suiteCommits)
 		if err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", file, i+1, err)
 		}
@@ -63,13 +66,13 @@ func readDifferences(file, commit string) ([]difference, error) {
 	return list, nil
 }
 
-// namesCommit reports whether a list of released commits, separated by commas, has this one. An
-// empty list has all.
-func namesCommit(list, commit string) (bool, error) {
+// namesCommit reports whether a list of commits, separated by commas, has this one. An empty list has all. It is an
+// error if the list has a commit that is not known.
+func namesCommit(list, commit string, known []string) (bool, error) {
 	commits := text.List(list)
 	for _, c := range commits {
-		if !slices.Contains(releasedCommits, c) {
-			return false, fmt.Errorf("%s is not one of %s", c, strings.Join(releasedCommits, ", "))
+		if !slices.Contains(known, c) {
+			return false, fmt.Errorf("%s is not one of %s", c, strings.Join(known, ", "))
 		}
 	}
 	return len(commits) == 0 || slices.Contains(commits, commit), nil
@@ -83,35 +86,24 @@ func commitSteps(group string, commits []string, what string, run func(ctx conte
 	return list
 }
 
-// releasedSteps returns the steps for the released commits, the newest first.
+// releasedSteps returns the steps that run code of released commits.
 func (g *gate) releasedSteps() []step {
-	commits := slices.Clone(releasedCommits)
-	slices.Reverse(commits)
-
-	done := &doneTests{}
-	tests := commitSteps("released", commits, "the external tests and examples of this commit, with today's packages",
-		func(ctx context.Context, commit string) result { return g.runReleased(ctx, commit, done) })
+	tests := commitSteps("released", suiteCommits, "the external tests and examples of this commit, with today's packages", g.runReleased)
 	if len(g.files) > 0 {
 		return tests
 	}
 
-	modules := commitSteps("modules", commits, "the nested modules of this commit build with today's root module", g.buildOldModules)
-	withScenarios := commits[:slices.Index(commits, oldestOncall)+1]
-	oncall := commitSteps("oncall", withScenarios, "the scenarios and the manual of this commit, with today's linkctl and linksim", g.runOncall)
+	modules := commitSteps("modules", releasedCommits, "the nested modules of this commit build with today's root module", g.buildOldModules)
+	oncall := commitSteps("oncall", suiteCommits, "the scenarios and the manual of this commit, with today's linkctl and linksim", g.runOncall)
 	return slices.Concat(modules, g.oldProgramSteps(), oncall, tests)
 }
 
 // runReleased runs the external tests of a commit in a copy of the checkout, which has them and
-// their testdata in place of its own. It omits those that are done.
-func (g *gate) runReleased(ctx context.Context, commit string, done *doneTests) result {
+// their testdata in place of its own.
+func (g *gate) runReleased(ctx context.Context, commit string) result {
 	differences, err := readDifferences(g.path(differencesFile), commit)
 	if err != nil {
 		return resultOf(err)
-	}
-	if g.changed {
-		if err := g.addTodaysTests(ctx, done); err != nil {
-			return resultOf(err)
-		}
 	}
 
 	dir, err := os.MkdirTemp("", "clusterlink-released-")
@@ -123,26 +115,24 @@ func (g *gate) runReleased(ctx context.Context, commit string, done *doneTests) 
 	if err := g.copyWithoutTests(ctx, dir); err != nil {
 		return resultOf(err)
 	}
-	old := newSuite()
+	old := suite{}
 	err = g.eachFileOf(ctx, commit, func(name string, content []byte) error {
-		content = withTodaysImports(name, content)
 		if slices.Contains(differences, difference{pkg: path.Dir(name), test: path.Base(name)}) || !old.add(name, content) {
 			return nil
 		}
-		return writeFile(dir, name, content)
+		return writeFile(dir, name, withTodaysHelpers(name, content))
 	})
 	if err != nil {
 		return resultOf(err)
 	}
 
-	packages := slices.DeleteFunc(slices.Sorted(maps.Keys(old.files)), func(pkg string) bool {
+	packages := slices.DeleteFunc(slices.Sorted(maps.Keys(old)), func(pkg string) bool {
 		return len(g.files) > 0 && !slices.Contains(g.files, pkg)
 	})
 	if len(packages) == 0 {
 		return skip("it has no external tests of these packages")
 	}
 
-	var omitted atomic.Int64
 	err = g.inParallel(packages, func(g *gate, pkg string) error {
 		tests, err := old.tests(pkg, listedTests(differences, pkg))
 		if err != nil {
@@ -151,43 +141,18 @@ func (g *gate) runReleased(ctx context.Context, commit string, done *doneTests) 
 		tests = slices.DeleteFunc(tests, func(t oldTest) bool {
 			return slices.Contains(differences, difference{pkg: pkg, test: t.name, isRacy: true})
 		})
-		left := slices.DeleteFunc(slices.Clone(tests), done.has)
-		omitted.Add(int64(len(tests) - len(left)))
-		if len(left) == 0 {
+		if len(tests) == 0 {
 			return nil
 		}
-		return g.testOldPackage(ctx, oldPackage{pkg: pkg, source: dir, root: dir, tests: left}, done)
+		return g.testOldPackage(ctx, oldPackage{pkg: pkg, source: dir, root: dir, tests: tests})
 	})
 	if err != nil {
 		return fail(restoreOrList, err.Error())
 	}
-	return pass(fmt.Sprintf("%d packages, %d permitted differences; %d tests are the same as in a later commit", len(packages), len(differences), omitted.Load()))
+	return pass(fmt.Sprintf("%d packages, %d permitted differences", len(packages), len(differences)))
 }
 
 const restoreOrList = "restore the old behaviour, or correct the list in " + differencesFile
-
-// addTodaysTests counts the external tests of the checkout as done.
-func (g *gate) addTodaysTests(ctx context.Context, done *doneTests) error {
-	today := newSuite()
-	err := g.eachFile(ctx, func(name string, content []byte) error {
-		today.add(name, content)
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-
-	for pkg := range today.files {
-		tests, err := today.tests(pkg, nil)
-		if err != nil {
-			return err
-		}
-		for _, test := range tests {
-			done.add(test)
-		}
-	}
-	return nil
-}
 
 // inParallel tests as many packages at once as there are cores, since many tests only wait or use one. Each gets a gate
 // with its own output and results, which join those of g when it ends.

@@ -14,18 +14,10 @@ const (
 	// oldPrograms has programs that were right with a release, such as servers with a slow transport.
 	oldPrograms = "internal/check/oldprograms"
 
-	// oldestOncall is the first released commit with scenarios in which a shell runs linkctl, its scripts and the
-	// commands of its manual.
-	oldestOncall = "0f34ed4"
+	// oncallDir has the scenarios in which a shell runs linkctl, its scripts and the commands of the pages in manualDir.
+	oncallDir = "internal/e2e/oncall"
+	manualDir = "internal/docs"
 )
-
-// oncallDirs returns the directories in which a released commit has those scenarios and the pages of that manual.
-func oncallDirs(commit string) (scenarios, manual string) {
-	if slices.Index(releasedCommits, commit) < slices.Index(releasedCommits, "8c48ebc") {
-		return "internal/compat/oncall", "link/cmd/linkctl"
-	}
-	return "internal/e2e/oncall", "internal/docs"
-}
 
 // commitsOfOldPrograms are the released commits that the old programs were written for. A build tag such as at1dc6ab9
 // omits the programs of other commits.
@@ -69,17 +61,16 @@ func (g *gate) runOncall(ctx context.Context, commit string) result {
 	}
 	defer os.RemoveAll(dir)
 
-	oncall, manual := oncallDirs(commit)
-	p := oldPackage{pkg: oncall, source: filepath.Join(dir, "old"), root: filepath.Join(dir, "today")}
+	p := oldPackage{pkg: oncallDir, source: filepath.Join(dir, "old"), root: filepath.Join(dir, "today")}
 	if err := g.copyWithoutTests(ctx, p.root); err != nil {
 		return resultOf(err)
 	}
 	scenarios := map[string][]byte{}
 	err = g.eachFileOf(ctx, commit, func(name string, content []byte) error {
-		if path.Dir(name) == oncall && strings.HasSuffix(name, "_test.go") {
+		if path.Dir(name) == oncallDir && strings.HasSuffix(name, "_test.go") {
 			scenarios[name] = content
 		}
-		if path.Dir(name) == manual && path.Ext(name) == ".md" {
+		if path.Dir(name) == manualDir && path.Ext(name) == ".md" {
 			return writeFile(p.root, name, content)
 		}
 		return writeFile(p.source, name, content)
@@ -88,16 +79,16 @@ func (g *gate) runOncall(ctx context.Context, commit string) result {
 		return resultOf(err)
 	}
 
-	listed := listedTests(differences, oncall)
-	old := suite{files: map[string]map[string][]byte{oncall: scenarios}}
-	p.tests, err = old.tests(oncall, listed)
+	listed := listedTests(differences, oncallDir)
+	old := suite{oncallDir: scenarios}
+	p.tests, err = old.tests(oncallDir, listed)
 	if err != nil {
 		return resultOf(err)
 	}
 	if len(p.tests) == 0 {
 		return fail("it has no scenarios", "")
 	}
-	if err := g.testOldPackage(ctx, p, &doneTests{}); err != nil {
+	if err := g.testOldPackage(ctx, p); err != nil {
 		return fail(restoreOrList, err.Error())
 	}
 	return pass(fmt.Sprintf("%d scenarios, %d permitted differences", len(p.tests)-len(listed), len(listed)))

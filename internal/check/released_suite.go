@@ -1,8 +1,8 @@
 package main
 
 import (
+	"bytes"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"go/parser"
@@ -12,25 +12,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 )
 
-// suite is the external tests of the importable packages of a commit.
-type suite struct {
-	// files has their sources, by package and name.
-	files map[string]map[string][]byte
-	// testdata has a line for each file of test data.
-	testdata []string
-}
+// suite has the sources of the external tests of a commit's importable packages, by package and file name.
+type suite map[string]map[string][]byte
 
-func newSuite() *suite {
-	return &suite{files: map[string]map[string][]byte{}}
-}
-
-// add adds a file if it belongs to the suite, and reports whether it does.
-func (s *suite) add(name string, content []byte) bool {
+// add adds a file if it is such a source. It reports whether the tests need the file, as they also need test data.
+func (s suite) add(name string, content []byte) bool {
 	if hasElement(name, "testdata") {
-		s.testdata = append(s.testdata, fmt.Sprintf("%s %x", name, sha256.Sum256(content)))
 		return true
 	}
 
@@ -38,10 +27,10 @@ func (s *suite) add(name string, content []byte) bool {
 	if hasElement(pkg, "internal") || !isExternalTest(base, content) {
 		return false
 	}
-	if s.files[pkg] == nil {
-		s.files[pkg] = map[string][]byte{}
+	if s[pkg] == nil {
+		s[pkg] = map[string][]byte{}
 	}
-	s.files[pkg][base] = content
+	s[pkg][base] = content
 	return true
 }
 
@@ -54,45 +43,41 @@ func isExternalTest(name string, content []byte) bool {
 	return err != nil || strings.HasSuffix(f.Name.Name, "_test") // the compiler reports the error
 }
 
-// oldTest is a test that must pass, or a test or subtest that is listed and must fail.
-type oldTest struct {
-	pkg, name string
-	listed    bool
-	// skipped is the pattern of its listed subtests.
-	skipped string
-	digest  digest
+// withTodaysHelpers returns an old file without the calls of test helpers that are gone. The export_test.go of etcdstore
+// had OpenPatient, whose commits waited as they do after Open today.
+func withTodaysHelpers(name string, content []byte) []byte {
+	if path.Dir(name) != "store/etcdstore" {
+		return content
+	}
+	return bytes.ReplaceAll(content, []byte("etcdstore.OpenPatient("), []byte("etcdstore.Open("))
 }
 
-// tests returns the tests of a package. Those that read test data are assumed to read that of any package.
-func (s *suite) tests(pkg string, listed []string) ([]oldTest, error) {
-	testdata := slices.Sorted(slices.Values(s.testdata))
-	digests, err := digestTests(s.files[pkg], sha256.Sum256([]byte(strings.Join(testdata, "\n"))))
+// oldTest is a test that must pass, or a test or subtest that is listed and must fail.
+type oldTest struct {
+	name   string
+	listed bool
+	// skipped is the pattern of its listed subtests.
+	skipped string
+}
+
+// tests returns the tests of a package.
+func (s suite) tests(pkg string, listed []string) ([]oldTest, error) {
+	texts, err := textsOfTests(s[pkg])
 	if err != nil {
 		return nil, err
 	}
 
 	var tests []oldTest
-	for _, name := range slices.Sorted(maps.Keys(digests)) {
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		subtests := slices.DeleteFunc(slices.Clone(listed), func(l string) bool { return !strings.HasPrefix(l, name+"/") })
 		if !slices.Contains(listed, name) {
-			tests = append(tests, oldTest{pkg: pkg, name: name, skipped: testPattern(subtests...), digest: digests[name]})
+			tests = append(tests, oldTest{name: name, skipped: testPattern(subtests...)})
 		}
 	}
 	for _, name := range listed {
-		parent, _, _ := strings.Cut(name, "/")
-		tests = append(tests, oldTest{pkg: pkg, name: name, listed: true, digest: digests[parent]})
+		tests = append(tests, oldTest{name: name, listed: true})
 	}
 	return tests, nil
-}
-
-// doneTests are the tests that had the wanted result, so that the same test of another commit need not run.
-type doneTests struct{ tests sync.Map }
-
-func (d *doneTests) add(test oldTest) { d.tests.Store(test, true) }
-
-func (d *doneTests) has(test oldTest) bool {
-	_, ok := d.tests.Load(test)
-	return ok
 }
 
 // oldPackage is tests of one package of a released commit.
@@ -108,7 +93,7 @@ type oldPackage struct {
 var envOfListed = []string{"RAPID_SEED=8731293162026234297", "RAPID_SHRINKTIME=0s", "RAPID_NOFAILFILE=true"}
 
 // testOldPackage checks that the listed tests of a package fail, and that all others pass.
-func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests) error {
+func (g *gate) testOldPackage(ctx context.Context, p oldPackage) error {
 	dir := filepath.Join(p.root, filepath.FromSlash(p.pkg))
 	program := filepath.Join(dir, "released.test")
 	build := command{abs: filepath.Join(p.source, filepath.FromSlash(p.pkg)), args: []string{"go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", program, "."}}
@@ -133,8 +118,6 @@ func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests
 			errs = append(errs, fmt.Errorf("%s is listed, but it passes or does not exist", test.name))
 		case !strings.Contains(output, "--- FAIL: ") && !panicsInTest(output, test.name):
 			errs = append(errs, fmt.Errorf("%s is listed, but it hangs or crashes:\n%s", test.name, output))
-		default:
-			done.add(test)
 		}
 	}
 	if len(names) == 0 {
@@ -146,11 +129,6 @@ func (g *gate) testOldPackage(ctx context.Context, p oldPackage, done *doneTests
 		[]string{"-test.v=test2json", "-test.run=" + testPattern(names...), "-test.skip=" + strings.Join(skipped, "|")})
 	err := g.readTests(ctx, command{abs: dir, args: args}, "")
 	fmt.Fprintf(g.out, "ran %d tests of %s\n", len(names), p.pkg)
-	for _, test := range p.tests {
-		if !test.listed && (err == nil || g.tests.outcomes[testID{p.pkg, test.name}] == "pass") {
-			done.add(test)
-		}
-	}
 	return errors.Join(append(errs, err, ctx.Err())...)
 }
 

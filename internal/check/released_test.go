@@ -16,21 +16,20 @@ func TestDifferencesAreWellFormed(t *testing.T) {
 func TestReadDifferences(t *testing.T) {
 	for name, tc := range map[string]struct{ line, skips, err string }{
 		"all commits":    {line: "store TestA text: why", skips: "^TestA$"},
-		"this commit":    {line: "store TestA@bb9a6f7 addition: why", skips: "^TestA$"},
-		"other commit":   {line: "store TestA@0f34ed4 addition: why"},
-		"two commits":    {line: "store TestA@0f34ed4,bb9a6f7 addition: why", skips: "^TestA$"},
+		"this commit":    {line: "store TestA@f3436376 addition: why", skips: "^TestA$"},
 		"other package":  {line: "store/kv TestA text: why"},
 		"a trade":        {line: "store TestA traded: why", skips: `^TestA$`},
 		"subtest":        {line: "store TestA/a.b corrected: why\nstore TestB text: why", skips: `^TestA$/^a\.b$|^TestB$`},
 		"no reason":      {line: "store TestA text:", err: ":2: want"},
 		"unknown kind":   {line: "store TestA flaky: why", err: ":2: want"},
+		"no suite":       {line: "store TestA@d56642f text: why", err: "d56642f is not one of"},
 		"unknown commit": {line: "store TestA@1234567 text: why", err: "1234567 is not one of"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := &gate{root: t.TempDir()}
 			write(t, g, map[string]string{differencesFile: "# comment\n" + tc.line + "\n"})
 
-			list, err := readDifferences(g.path(differencesFile), "bb9a6f7")
+			list, err := readDifferences(g.path(differencesFile), "f3436376")
 			if (err != nil) != (tc.err != "") || (err != nil && !strings.Contains(err.Error(), tc.err)) {
 				t.Fatalf("error %v, want %q", err, tc.err)
 			}
@@ -38,6 +37,14 @@ func TestReadDifferences(t *testing.T) {
 				t.Errorf("skips %q, want %q", got, tc.skips)
 			}
 		})
+	}
+}
+
+func TestNamesCommit(t *testing.T) {
+	for list, want := range map[string]bool{"": true, "a": true, "b": false, "b,a": true} {
+		if got, err := namesCommit(list, "a", []string{"a", "b"}); got != want || err != nil {
+			t.Errorf("%q names a: %t, %v; want %t", list, got, err, want)
+		}
 	}
 }
 
@@ -72,33 +79,29 @@ func TestAnswer(t *testing.T) {
 `,
 	})
 	released := commit(t, g)
-	done := &doneTests{}
-	wantResult(t, g.runReleased(t.Context(), released, done), ok, "1 packages, 0 permitted differences; 0 tests are the same")
-	wantResult(t, g.runReleased(t.Context(), released, done), ok, "1 tests are the same")
-	g.changed = true
-	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), ok, "1 tests are the same")
+	wantResult(t, g.runReleased(t.Context(), released), ok, "1 packages, 0 permitted differences")
 
 	write(t, g, map[string]string{
 		"store/store.go":      "package store\n\nconst Answer = \"new\"\n",
 		"store/testdata/want": "new",
 		"store/store_test.go": "package store_test\n",
 	})
-	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, differencesFile)
+	wantResult(t, g.runReleased(t.Context(), released), failed, differencesFile)
 	if !strings.Contains(out.String(), "got new, want old") {
 		t.Errorf("the failure is not shown:\n%s", out)
 	}
 
 	write(t, g, map[string]string{differencesFile: "store TestAnswer corrected: the old answer was wrong\n"})
-	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), ok, "1 permitted")
+	wantResult(t, g.runReleased(t.Context(), released), ok, "1 permitted")
 
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"old\"\n"})
-	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, "TestAnswer is listed, but it passes")
+	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it passes")
 
 	write(t, g, map[string]string{"store/store.go": "package store\n\nconst Answer = \"new\"\n\nfunc init() { panic(Answer) }\n"})
-	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), failed, "TestAnswer is listed, but it hangs or crashes")
+	wantResult(t, g.runReleased(t.Context(), released), failed, "TestAnswer is listed, but it hangs or crashes")
 
 	write(t, g, map[string]string{differencesFile: "store TestAnswer racy: it depends on the order of goroutines\n"})
-	wantResult(t, g.runReleased(t.Context(), released, &doneTests{}), ok, "1 permitted")
+	wantResult(t, g.runReleased(t.Context(), released), ok, "1 permitted")
 }
 
 // A renamed internal name is found although today's nested module was changed with it.
