@@ -27,6 +27,7 @@ var blocks = []struct {
 	{"README.md", "lifecycle", readmeExample("lifecycle")},
 	{"README.md", "worker", exampleBody("controlplane/life_test.go", "reverse")},
 	{"README.md", "harness", readmeExample("harness")},
+	{"README.md", "clusters", readmeExample("clusters")},
 	{"README.md", "property", readmeExample("property")},
 	{"store/README.md", "server", func(_ *testing.T, tr *tree.Tree) string { return example(tr, "store/example_http_test.go", "serveAPI") }},
 	{"store/README.md", "outage", outage},

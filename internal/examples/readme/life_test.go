@@ -19,6 +19,7 @@ func TestLifeOfATopic(t *testing.T) {
 		{"reversal", reverse, false, true, true},
 		{"failover", failOver, true, true, false},
 		{"restore", restore, true, false, true},
+		{"failback", reverse, false, true, true},
 	} {
 		step.run(w)
 		w.Settle()
