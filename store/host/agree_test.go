@@ -50,7 +50,7 @@ func (s *servers) Settle(ctx context.Context) error {
 
 	var longest time.Duration
 	for _, b := range s.brokers {
-		page, err := b.cluster.ListLinks(ctx, store.PageQuery{})
+		page, err := b.cluster.ListLinks(asAdmin(ctx), store.PageQuery{})
 		if err != nil {
 			return err
 		}
@@ -111,7 +111,7 @@ func (s *servers) Do(ctx context.Context, call store.Call) store.Reply {
 			err = nil
 		}
 	default:
-		return b.cluster.Do(ctx, call)
+		return b.cluster.Do(asAdmin(ctx), call)
 	}
 
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 func (s *site) editAnswers(edit func(*store.PeerTopic)) {
-	s.dial.Store(new(func(store.Link) (store.Peer, error) { return &fake.Peer{Peer: s.other.cluster, EditTopic: edit}, nil }))
+	s.dial.Store(new(func(store.Link) (store.Peer, error) { return &fake.Peer{Peer: s.other.serving(), EditTopic: edit}, nil }))
 }
 
 func TestWhatTheAuditMakesOfASource(t *testing.T) {

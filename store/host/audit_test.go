@@ -24,7 +24,7 @@ import (
 
 func (s *site) onQuestion(before func(ctx context.Context, topic string) error) {
 	s.dial.Store(new(func(store.Link) (store.Peer, error) {
-		return &fake.Peer{Peer: overBytes(s.other.cluster), BeforeTopic: before}, nil
+		return &fake.Peer{Peer: overBytes(s.other.serving()), BeforeTopic: before}, nil
 	}))
 }
 
@@ -34,13 +34,13 @@ func (s *site) loseStore() {
 	s.reopen("host-2")
 }
 
-// reopen replaces the site's Cluster by one with the present settings.
+// reopen replaces the site's process by one with the present settings.
 func (s *site) reopen(name string) {
-	cluster := s.open(name)
+	p := s.open(name)
 
 	s.mu.Lock() // the other cluster may be dialing
 	defer s.mu.Unlock()
-	s.cluster = cluster
+	s.process = p
 }
 
 // export returns a function that replaces the store by one with the present data.
@@ -365,10 +365,10 @@ func TestTheAuditAcceptsTwoWritersThatAnOperatorHasMade(t *testing.T) {
 	for name, makeWritable := range map[string]func(east *site){
 		"by a failover": func(east *site) { east.alter(link.Failover, "t") },
 		"by deleting the half": func(east *site) {
-			east.must(east.cluster.DeleteLink(east.t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+			east.must(east.cluster.DeleteLink(asAdmin(east.t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 		},
 		"by deleting the half, and creating it again": func(east *site) {
-			east.must(east.cluster.DeleteLink(east.t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+			east.must(east.cluster.DeleteLink(asAdmin(east.t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 			east.createLink("dr")
 		},
 	} {

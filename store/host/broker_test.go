@@ -24,15 +24,15 @@ import (
 // broker is a server with all four tasks. Its logs have ends but no records, and accept late duties.
 type broker struct {
 	fakeplane.Plane
-	t       testing.TB
-	id      string
-	other   *broker
-	backend *faultkv.Backend
-	cluster *store.Cluster
-	monitor host.Monitor
-	calls   atomic.Int64 // of the functions of Tasks
-	dials   atomic.Int64
-	hook    atomic.Pointer[func(ctx context.Context, call string) error]
+	*process
+	t        testing.TB
+	id       string
+	other    *broker
+	backend  *faultkv.Backend
+	calls    atomic.Int64 // of the functions of Tasks
+	dials    atomic.Int64
+	connects atomic.Int64 // the dials of Fetch and Drain
+	hook     atomic.Pointer[func(ctx context.Context, call string) error]
 	// peer replaces the other cluster for Dial.
 	peer atomic.Pointer[store.Peer]
 	// hidesActive leaves it to the commit to find an active group, as if its consumers had just started.
@@ -44,15 +44,18 @@ type broker struct {
 	wakers map[string]map[string]func() // by topic, and by its mirror topic in the other cluster
 }
 
-func newBrokers(t testing.TB) (east, west *broker) {
+func newBrokers(t testing.TB) (east, west *broker) { return newBrokersOn(t, hostNew) }
+
+// newBrokersOn returns two brokers. On deprecatedRun, they tell neither the starts of logs nor the defaults of configs.
+func newBrokersOn(t testing.TB, e entry) (east, west *broker) {
 	east, west = &broker{id: "east"}, &broker{id: "west"}
 	east.other, west.other = west, east
 	for _, b := range []*broker{east, west} {
 		b.t, b.backend = t, faultkv.New(memstore.New(nil))
-		b.Plane = fakeplane.Plane{Logs: &fakeplane.Logs{Cluster: b.id, EndsOnly: true}, Connect: b.connect, Guard: b.guard, Rechecks: true}
+		b.Plane = fakeplane.Plane{Logs: &fakeplane.Logs{Cluster: b.id, EndsOnly: e == deprecatedRun}, Connect: b.connect, Guard: b.guard, Rechecks: true}
 		b.active = map[string]bool{}
 		b.wakers = map[string]map[string]func(){}
-		b.cluster = b.open("host-1", b.backend)
+		b.process = newProcess(t, e, b.id, b.backend, store.Options{Host: "host-1", Dialer: b, Topics: b})
 	}
 	return east, west
 }
@@ -64,21 +67,39 @@ func (b *broker) must(err error) {
 	}
 }
 
-func (b *broker) open(name string, backend kv.Backend) *store.Cluster {
-	c, err := store.New(b.id, backend, &store.Options{Host: name, Dialer: b, Topics: b, Lags: &b.monitor})
-	b.must(err)
-	return c
+// open returns another process of the broker's cluster.
+func (b *broker) open(name string, backend kv.Backend) *process {
+	return newProcess(b.t, b.entry, b.id, backend, store.Options{Host: name, Dialer: b, Topics: b})
 }
 
 func (b *broker) tasks() *host.Tasks {
-	return &host.Tasks{SourceTopics: b.sourceTopics, Configs: b, Offsets: b, ACLs: b}
+	tasks := &host.Tasks{SourceTopics: b.sourceTopics, Offsets: b, ACLs: b}
+	if b.entry == deprecatedRun {
+		tasks.Configs = b
+	} else {
+		setConfigs(tasks, b)
+	}
+	return tasks
+}
+
+// setConfigs calls [host.Tasks.SetConfigs] for brokers without defaults.
+func setConfigs(tasks *host.Tasks, admin host.ConfigAdmin) {
+	read := func(ctx context.Context, remote *store.Link, topics []string) (map[string]host.TopicConfigs, error) {
+		all, err := admin.TopicConfigs(ctx, remote, topics)
+		configs := make(map[string]host.TopicConfigs, len(all))
+		for topic, set := range all {
+			configs[topic] = host.TopicConfigs{Set: set}
+		}
+		return configs, err
+	}
+	tasks.SetConfigs(read, admin.AlterTopicConfigs)
 }
 
 func (b *broker) options() *host.Options {
-	return &host.Options{Monitor: &b.monitor, Tasks: b.tasks(), GroupActive: b.groupActive}
+	return &host.Options{Tasks: b.tasks(), GroupActive: b.groupActive}
 }
 
-func (b *broker) run() (stop func() error) { return startRun(b.t, b.cluster, b, b.options()) }
+func (b *broker) run() (stop func() error) { return b.runWith(b, b.options()) }
 
 func (b *broker) with(f func()) {
 	b.Lock()
@@ -162,7 +183,7 @@ func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	b.dials.Add(1)
 	connected := strings.HasPrefix(l.Value("bootstrap.servers"), b.other.id)
 	if l.ConnectionMode == link.ConnectionInbound {
-		half, err := b.other.cluster.Half(ctx, l.Name)
+		half, err := b.other.serving().Half(ctx, l.Name)
 		connected = err == nil && half.ID == l.ID
 	}
 	if !connected {
@@ -171,10 +192,11 @@ func (b *broker) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	if peer := b.peer.Load(); peer != nil {
 		return *peer, nil
 	}
-	return b.other.cluster, nil
+	return b.other.serving(), nil
 }
 
 func (b *broker) connect(ctx context.Context, job *host.Job) (*fakeplane.Logs, error) {
+	b.connects.Add(1)
 	_, err := b.Dial(ctx, job.Link)
 	return b.other.Logs, err
 }

@@ -28,6 +28,7 @@ type comparedLogs struct {
 // compareLogs lets Fetch and Drain of the site call CheckSource.
 func (s *site) compareLogs() (*comparedLogs, host.Options) {
 	logs := &comparedLogs{}
+	s.skipsChecks = true
 	for _, kind := range []fsm.DutyKind{fsm.Fetch, fsm.Synchronize, fsm.Drain} {
 		s.on(kind, logs.copy)
 	}
@@ -42,14 +43,14 @@ func (l *comparedLogs) copy(ctx context.Context, job *host.Job) error {
 		return store.ErrPeerUnreachable
 	}
 
-	mirror := store.TopicInfo{Exists: true, EndOffsets: []int64{0, 5}}
+	mirror := logTo(0, 5)
 	if l.empty.Load() {
 		mirror.EndOffsets[1] = 0
 	}
 	if l.caughtUp.Load() {
 		mirror.EndOffsets = []int64{7, 8}
 	}
-	err := job.CheckSource(ctx, store.TopicInfo{Exists: true, EndOffsets: []int64{7, 8}}, mirror)
+	err := job.CheckSource(ctx, logTo(7, 8), mirror)
 	if err == nil {
 		l.copies.Add(1)
 	}
@@ -128,7 +129,7 @@ func TestAPromotionComparesEvenIfItsDrainRunsAtOnce(t *testing.T) {
 		time.Sleep(3050 * time.Millisecond) // between two calls of Fetch
 
 		logs.differ.Store(true)
-		release := host.HoldFollower(&west.monitor)
+		release := host.HoldFollower(west.monitor)
 		defer release()
 		west.on(fsm.Drain, func(ctx context.Context, job *host.Job) error {
 			defer release()
@@ -161,12 +162,18 @@ func TestRecordsAreComparedAfterAnOutage(t *testing.T) {
 func TestRecordsAreComparedOnce(t *testing.T) {
 	for _, c := range []struct {
 		name  string
+		entry entry
 		empty bool
 		want  int64
-	}{{"with records", false, 1}, {"without records", true, 0}} {
+	}{
+		{"with records", deprecatedRun, false, 1},
+		{"without records", deprecatedRun, true, 0},
+		{"with records, and by a Host in both calls of Drain", hostNew, false, 3},
+		{"without records, and by a Host in both calls of Drain", hostNew, true, 2},
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, west := newSites(t)
+				east, west := newSitesOn(t, c.entry)
 				west.createMirrors("dr", "t")
 				logs, opts := west.compareLogs()
 				logs.empty.Store(c.empty)
@@ -188,6 +195,7 @@ func TestRecordsAreComparedOnce(t *testing.T) {
 	}
 }
 
+// Only the function Run accepts a server without PrefixOfSource.
 func TestRecordsThatAreNotComparedCauseOneWarning(t *testing.T) {
 	for _, c := range []struct {
 		name            string
@@ -196,7 +204,7 @@ func TestRecordsThatAreNotComparedCauseOneWarning(t *testing.T) {
 	}{{"with records", false, false, 1}, {"without records", true, false, 0}, {"with a comparison", false, true, 0}} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				_, west := newSites(t)
+				_, west := newSitesOn(t, deprecatedRun)
 				west.createMirrors("dr", "t", "u")
 				logs, opts := west.compareLogs()
 				logs.empty.Store(c.empty)
@@ -272,20 +280,25 @@ type refilledSource struct {
 	// copiedEpochs are those of the mirror topic.
 	copiedEpochs    []store.EpochEnd
 	comparisonTakes time.Duration
+	// entry is deprecatedRun for a comparison that is put off.
+	entry entry
 }
 
 func (r *refilledSource) mirrorOn(west *site) {
 	r.end.Store(4)
+	west.skipsChecks = true
 	west.createMirrors("dr", "t")
 	west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
 		if r.hasWaker {
 			r.wake.Store(new(job.Waker()))
 		}
-		source, differs := store.TopicInfo{Exists: true, EndOffsets: []int64{r.end.Load()}}, r.differs.Load()
+		source, differs := logTo(r.end.Load()), r.differs.Load()
 		if r.hasEpochs {
 			source.Epochs = []store.EpochEnd{{End: source.EndOffsets[0]}}
 		}
-		err := job.CheckSource(ctx, source, store.TopicInfo{Exists: true, EndOffsets: []int64{4}, Epochs: r.copiedEpochs})
+		mirror := logTo(4)
+		mirror.Epochs = r.copiedEpochs
+		err := job.CheckSource(ctx, source, mirror)
 		if err == nil && differs && source.EndOffsets[0] > 4 {
 			r.wrongCopies.Add(1)
 		}
@@ -321,11 +334,11 @@ func TestASourceThatWasCutAndFilledAgainFailsTheMirrorTopic(t *testing.T) {
 		{"a former source has no epoch yet", &refilledSource{hasEpochs: true, copiedEpochs: []store.EpochEnd{{Epoch: -1, End: 4}}}, 5, time.Second, false},
 		{"it is as long", &refilledSource{}, 4, 2 * time.Minute, false},
 		{"it is as long, with a waker", &refilledSource{hasWaker: true}, 4, time.Second, false},
-		{"a slow comparison is put off", &refilledSource{comparisonTakes: time.Second}, 5, 10 * time.Second, true},
-		{"a slow comparison is put off, with a waker", &refilledSource{comparisonTakes: time.Second, hasWaker: true}, 5, 10 * time.Second, true},
+		{"a slow comparison is put off", &refilledSource{entry: deprecatedRun, comparisonTakes: time.Second}, 5, 10 * time.Second, true},
+		{"a slow comparison is put off, with a waker", &refilledSource{entry: deprecatedRun, comparisonTakes: time.Second, hasWaker: true}, 5, 10 * time.Second, true},
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
-			_, west := newSites(t)
+			_, west := newSitesOn(t, c.source.entry)
 			c.source.mirrorOn(west)
 
 			c.source.differs.Store(true)
@@ -393,10 +406,10 @@ func TestComparisonsOfABusySourceAreBounded(t *testing.T) {
 		want   int64
 	}{
 		{"by epochs", &refilledSource{hasEpochs: true, copiedEpochs: []store.EpochEnd{{End: 4}}}, 1},
-		{"by their duration", &refilledSource{comparisonTakes: 2 * time.Second}, 4},
+		{"by their duration", &refilledSource{entry: deprecatedRun, comparisonTakes: 2 * time.Second}, 4},
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
-			_, west := newSites(t)
+			_, west := newSitesOn(t, c.source.entry)
 			c.source.mirrorOn(west)
 			for end := range int64(650) {
 				c.source.endAt(5 + end)

@@ -25,8 +25,10 @@ import (
 
 // formerSource returns a site with ConfirmRestores whose topic t has the ends 9 and 6. Its mirror was failed over at 3
 // and 4. No host of the site runs.
-func formerSource(t *testing.T) (*site, *logEnds) {
-	east, west := newSites(t)
+func formerSource(t *testing.T) (*site, *logEnds) { return formerSourceOn(t, hostNew) }
+
+func formerSourceOn(t *testing.T, e entry) (*site, *logEnds) {
+	east, west := newSitesOn(t, e)
 	east.confirmsRestores = true
 	log := east.withLogEnds(9, 6)
 	west.createMirrors("dr", "t")
@@ -121,16 +123,18 @@ func TestConfirmRestoresAfterARestart(t *testing.T) {
 		name      string
 		ends      []int64
 		truncates bool
+		entry     entry
 	}{
-		{"the same log", []int64{9, 6}, false},
-		{"one record too many", []int64{3, 5}, false},
-		{"unknown ends", nil, false},
-		{"it was truncated", []int64{3, 4}, true},
-		{"a shorter log", []int64{0, 4}, true},
+		{"the same log", []int64{9, 6}, false, hostNew},
+		{"the same log, with the option of the function Run", []int64{9, 6}, false, deprecatedRun},
+		{"one record too many", []int64{3, 5}, false, hostNew},
+		{"unknown ends", nil, false, deprecatedRun}, // a Host rejects a description without ends
+		{"it was truncated", []int64{3, 4}, true, hostNew},
+		{"a shorter log", []int64{0, 4}, true, hostNew},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, log := formerSource(t)
+				east, log := formerSourceOn(t, c.entry)
 				east.must(east.requestRestore(fsm.Truncate)())
 				log.set(c.ends...)
 				east.run(host.Options{})
@@ -141,11 +145,26 @@ func TestConfirmRestoresAfterARestart(t *testing.T) {
 	}
 }
 
+func TestAResumedRestoreWaitsForAnUnknownEnd(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, log := formerSource(t)
+		east.must(east.requestRestore(fsm.Truncate)())
+		log.set(store.UnknownOffset, 4)
+		east.run(host.Options{})
+		settle()
+		east.wantStatus(link.MirrorPendingRestore, "t")
+
+		log.set(9, 4)
+		time.Sleep(10 * time.Second)
+		east.wantTruncation(false)
+	})
+}
+
 func TestAHostThatSawTheRequestTakesARestoreOver(t *testing.T) {
 	for leaves := range 2 { // one of them has the topic
 		bubble.Test(t, func(t *testing.T) {
 			east, _ := formerSource(t)
-			stops := []func() error{startRun(t, east.open("a"), east, nil), startRun(t, east.open("b"), east, nil)}
+			stops := []func() error{east.open("a").runWith(east, nil), east.open("b").runWith(east, nil)}
 			east.on(fsm.Truncate, untilDone)
 			time.Sleep(10 * time.Second)
 			east.alter(link.TruncateAndRestore, "t")
@@ -173,7 +192,7 @@ func TestAnInterruptedRestoreCanBeRequestedAgainOrFailedOver(t *testing.T) {
 				settle()
 				east.wantTruncation(false)
 
-				reply := east.cluster.Do(t.Context(), store.Call{
+				reply := east.cluster.Do(asAdmin(t.Context()), store.Call{
 					Operation: link.OpGetMirror, Link: "dr", Topic: "t", Query: url.Values{"include_state_transition_errors": {"true"}},
 				})
 				if !strings.Contains(string(reply.Body), "request truncate-and-restore again") {
@@ -203,7 +222,7 @@ func TestARequestForManyTopicsIsSeenForEach(t *testing.T) {
 		settle()
 		request := func(r link.AlterMirrorsRequest) {
 			call := store.Call{Operation: link.Operation(link.TruncateAndRestore), Link: "dr", Body: r.AppendJSON(nil)}
-			east.must(east.cluster.Do(t.Context(), call).Err)
+			east.must(east.cluster.Do(asAdmin(t.Context()), call).Err)
 		}
 
 		request(link.AlterMirrorsRequest{Names: topics})
@@ -240,7 +259,7 @@ func TestNoTopicIsRestoredFromOneWhoseRestoreWasWithdrawn(t *testing.T) {
 		settle()
 
 		goBack()
-		if _, err := east.other.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+		if _, err := east.other.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 			t.Error("the restore is accepted")
 		}
 	})
@@ -257,7 +276,7 @@ func TestTheFailoverOfAnInterruptedRestoreKeepsTheDirection(t *testing.T) {
 			east.alter(link.Failover, "t")
 			time.Sleep(5 * time.Minute)
 
-			if _, err := east.other.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+			if _, err := east.other.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 				t.Errorf("after %s, the topic that was failed over to can be truncated", moment)
 			}
 			east.alter(link.TruncateAndRestore, "t")
@@ -346,7 +365,7 @@ func TestNoOtherFailedTopicCanBeRestored(t *testing.T) {
 		east.requestRestore(fsm.Drain)
 		east.wantStatus(link.MirrorFailed, "t")
 
-		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+		if _, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 			t.Error("the restore is accepted")
 		}
 	})
@@ -361,7 +380,7 @@ func TestAnInterruptedRestoreNeedsAStoppedSource(t *testing.T) {
 		_, err := east.other.cluster.Report(t.Context(), "dr", "t", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 		east.must(err)
 
-		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+		if _, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 			t.Error("the restore is accepted")
 		}
 		settle()
@@ -375,7 +394,11 @@ func TestARestoreThatGoesOnUnconfirmedCausesWarnings(t *testing.T) {
 		true:  {"restores were interrupted"},
 	} {
 		bubble.Test(t, func(t *testing.T) {
-			east, _ := formerSource(t)
+			e := hostNew
+			if !confirms {
+				e = deprecatedRun
+			}
+			east, _ := formerSourceOn(t, e)
 			east.must(east.requestRestore(fsm.Truncate)())
 			var log bytes.Buffer
 			east.confirmsRestores, east.log = confirms, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -411,7 +434,7 @@ func TestTheFirstExportOfInterruptedRestoresKeepsItsMeaning(t *testing.T) {
 		if s := east.mirror("u").State; s.Status != link.MirrorStopped || s.Sequence != 0 {
 			t.Errorf("after its failover, u is %+v", s)
 		}
-		_, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil)
+		_, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil)
 		if rejected, ok := errors.AsType[*fsm.TransitionError](err); !ok || rejected.Code != codes.PeerNotStopped {
 			t.Errorf("the restore of t is not left to the other cluster: %v", err)
 		}

@@ -85,7 +85,7 @@ func (s *copying) callHook(ctx context.Context, method, topic string) error {
 
 func (s *copying) createLink(name string, configs ...string) {
 	r := link.NewCreateRequest(append([]string{"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092"}, configs...)...)
-	_, err := s.host.Cluster().CreateLink(s.t.Context(), name, r, nil)
+	_, err := s.host.Cluster().CreateLink(asAdmin(s.t.Context()), name, r, nil)
 	s.must(err)
 }
 
@@ -197,14 +197,14 @@ func (s *copying) compact(topic string) {
 func (s *copying) createMirrors(topics ...string) {
 	s.t.Helper()
 	for _, topic := range topics {
-		_, err := s.host.Cluster().CreateMirror(s.t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+		_, err := s.host.Cluster().CreateMirror(asAdmin(s.t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		s.must(err)
 	}
 }
 
 func (s *copying) alter(verb link.Verb, topic string) {
 	s.t.Helper()
-	_, err := s.host.Cluster().AlterMirror(s.t.Context(), "dr", topic, verb, nil)
+	_, err := s.host.Cluster().AlterMirror(asAdmin(s.t.Context()), "dr", topic, verb, nil)
 	s.must(err)
 }
 

@@ -261,7 +261,7 @@ func TestARestoreDecidesTheTopicsBesideOneThatHangs(t *testing.T) {
 
 			ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 			defer cancel()
-			reply := east.host.Cluster().Do(ctx, store.Call{
+			reply := east.host.Cluster().Do(asAdmin(ctx), store.Call{
 				Operation: link.Operation(link.TruncateAndRestore), Cluster: "east", Link: "dr", Body: []byte(`{"mirror_topic_names":["t","good"]}`),
 			})
 			east.must(errors.Join(reply.Err, ctx.Err()))

@@ -103,7 +103,7 @@ func TestAGapAfterARepairIsSuspected(t *testing.T) {
 					t.Fatalf("the topic ends at %d, with the loss %q and the health %v; want the loss %q", west.end("t", 0), m.Copy.Loss, west.health(), c.want)
 				}
 				if c.want != "" {
-					_, err := west.host.Cluster().AcceptLoss(t.Context(), "dr", "t", m.Revision)
+					_, err := west.host.Cluster().AcceptLoss(asAdmin(t.Context()), "dr", "t", m.Revision)
 					west.must(err)
 				}
 			}
@@ -234,7 +234,7 @@ func TestMarkersAreNoSuspectedLossDownAChain(t *testing.T) {
 		north := &copying{t: t, id: "north", other: west, backend: memstore.New(nil), line: &line{to: west}, logs: &fakeplane.Logs{Cluster: "north"}}
 		north.log = fakeplane.Stored{Logs: north.logs}
 		north.start()
-		_, err := north.host.Cluster().CreateLink(t.Context(), "dr", link.NewCreateRequest("bootstrap.servers", "west:9092"), nil)
+		_, err := north.host.Cluster().CreateLink(asAdmin(t.Context()), "dr", link.NewCreateRequest("bootstrap.servers", "west:9092"), nil)
 		north.must(err)
 		north.createMirrors("t")
 		settle()

@@ -187,7 +187,7 @@ func TestWhoMayChangeATopic(t *testing.T) {
 		west.produce("compacted", 0, "a")
 		west.setTombstones("compacted", time.Hour)
 		west.createMirrors("follows", "stopped")
-		_, err := west.host.Cluster().CreateMirror(t.Context(), "own", &link.CreateMirrorRequest{SourceTopicName: "own-retention"}, nil)
+		_, err := west.host.Cluster().CreateMirror(asAdmin(t.Context()), "own", &link.CreateMirrorRequest{SourceTopicName: "own-retention"}, nil)
 		west.must(err)
 		settle()
 		west.alter(link.Failover, "stopped")
@@ -245,7 +245,7 @@ func TestATopicThatIsCreatedTwiceRejectsProducersOnASlowStore(t *testing.T) {
 		creator, err := store.New("west", west.backend, &store.Options{Dialer: west}) // it has not seen the topic
 		west.must(err)
 		west.backend.(*faultkv.Backend).Delay(faultkv.Get, 1100*time.Millisecond) // longer than a Gate waits
-		_, err = creator.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+		_, err = creator.CreateMirror(asAdmin(t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
 		west.must(err)
 
 		time.Sleep(time.Minute)

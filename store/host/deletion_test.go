@@ -21,7 +21,7 @@ var unreportedDeletions = map[string]func(*logServer){
 
 func (s *logServer) wantNoRestore(because string) {
 	s.t.Helper()
-	_, err := s.cluster.AlterMirror(s.t.Context(), "dr", "t", link.TruncateAndRestore, nil)
+	_, err := s.cluster.AlterMirror(asAdmin(s.t.Context()), "dr", "t", link.TruncateAndRestore, nil)
 	if !errors.Is(err, fsm.ErrRejected) || !strings.Contains(err.Error(), because) {
 		s.t.Errorf("the restore has the error %v, want a rejection with %q", err, because)
 	}
@@ -90,6 +90,7 @@ func TestARestoreFromALogThatWasCopiedAgain(t *testing.T) {
 			west.data.Delete()
 			west.id = "after-the-restart"
 		})
+		west.entry = deprecatedRun // for a Host, a lost log counts as a deletion
 		west.run()
 		time.Sleep(time.Minute)
 
@@ -101,7 +102,7 @@ func TestARestoreFromALogThatWasCopiedAgain(t *testing.T) {
 
 func TestNoRestoreOfATopicWhoseIDIsUnknown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		east, west := mirroredLogs(t, nil)
+		east, west := mirroredLogs(t, func(east, _ *logServer) { east.entry = deprecatedRun }) // a Host needs ids
 		west.alter(link.Failover)
 		east.with(func() { east.id = "" })
 		east.wantNoRestore("is unknown now")
@@ -139,8 +140,8 @@ func TestDeleteTopic(t *testing.T) {
 			_, west := mirroredLogs(t, nil)
 			west.must(west.stop())
 			if c.ordinary {
-				west.must(west.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
-				_, err := west.cluster.CreateLink(t.Context(), "dr", link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "east:9092"), nil)
+				west.must(west.cluster.DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
+				_, err := west.cluster.CreateLink(asAdmin(t.Context()), "dr", link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "east:9092"), nil)
 				west.must(err)
 			}
 

@@ -99,7 +99,7 @@ func TestTheTargetOfAPromotion(t *testing.T) {
 	bubbleRun(t, "is no alarm if the replicas follow soon", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		east.leadBy(1)
-		_, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.Promote, nil)
+		_, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.Promote, nil)
 		west.must(err)
 		time.Sleep(2 * time.Second)
 		west.wantShown(link.MirrorPendingStopped, "")

@@ -25,13 +25,15 @@ func TestWokenFetchGetsWhatWorkYields(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				_, west := newSites(t)
-				var err error
-				west.cluster, err = store.New(west.id, west.backend, &store.Options{Host: "host-1", Dialer: west, Keyring: keyring})
-				west.must(err)
-				_, err = west.cluster.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{
+				west.process = west.openOn(west.backend, store.Options{Host: "host-1", Keyring: keyring})
+				_, err := west.cluster.CreateMirror(asAdmin(t.Context()), "dr", &link.CreateMirrorRequest{
 					SourceTopicName: "t", Configs: []link.Config{link.NewConfig("my.password", "secret")},
 				}, nil)
 				west.must(err)
+
+				stop := west.run(host.Options{}) // the first Fetch changes the record
+				settle()
+				west.must(stop())
 
 				var want store.Work
 				for want, err = range west.cluster.Work(t.Context()) {

@@ -66,7 +66,7 @@ func TestWaker(t *testing.T) {
 }
 
 func TestIdleTopicsCauseNoReads(t *testing.T) {
-	source := store.TopicInfo{Exists: true, EndOffsets: []int64{5}}
+	source := logTo(7, 8)
 	for name, fetch := range map[string]func(context.Context, *host.Job) error{
 		"Fetch waits for its waker": nil,
 		"Fetch does not return":     untilDone,
@@ -136,32 +136,32 @@ func (f *fixedTopic) Topic(context.Context, string) (store.TopicInfo, error) { r
 
 func TestCheckSource(t *testing.T) {
 	topic := func(id string, ends ...int64) store.TopicInfo {
-		return store.TopicInfo{Exists: true, ID: id, Partitions: len(ends), EndOffsets: ends}
+		return withID(id, logTo(ends...))
 	}
 	for _, c := range []struct {
 		name           string
+		entry          entry
 		source, mirror store.TopicInfo
 		failed         link.MirrorError
 		partitions     int
 		topicID        string
 	}{
-		{name: "the mirror topic is behind", source: topic("source", 5, 5), mirror: topic("", 5, 4), partitions: 2},
+		{name: "the mirror topic is behind", source: topic("source", 5, 5), mirror: topic("mirror", 5, 4), partitions: 2, topicID: "mirror"},
 		{name: "it does not exist yet", source: topic("source", 5, 5), partitions: 2},
-		{name: "nothing is known of the source", source: store.TopicInfo{Exists: true}, mirror: topic("", 5, 4), partitions: 2},
+		{name: "nothing is known of the source", entry: deprecatedRun, source: store.TopicInfo{Exists: true}, mirror: topic("", 5, 4), partitions: 2},
 		{name: "it has got an id", source: topic("source", 5, 5), mirror: topic("mirror", 0, 0), partitions: 2, topicID: "mirror"},
-		{name: "it has got a partition", source: topic("source", 5, 5, 5), mirror: topic("", 5, 5, 0), partitions: 3},
-		{name: "another source", source: topic("other", 5, 5), mirror: topic("", 0, 0), failed: link.MirrorSourceTopicIDChanged, partitions: 2},
-		{name: "fewer partitions", source: topic("source", 5), mirror: topic("", 0, 0), failed: link.MirrorSourcePartitionsDecreased, partitions: 2},
-		{name: "a shorter log", source: topic("source", 5, 5), mirror: topic("", 5, 6), failed: link.MirrorUnexpectedTruncation, partitions: 2},
+		{name: "it has got a partition", source: topic("source", 5, 5, 5), mirror: topic("mirror", 5, 5, 0), partitions: 3, topicID: "mirror"},
+		{name: "another source", source: topic("other", 5, 5), mirror: topic("mirror", 0, 0), failed: link.MirrorSourceTopicIDChanged, partitions: 2},
+		{name: "fewer partitions", source: topic("source", 5), mirror: topic("mirror", 0, 0), failed: link.MirrorSourcePartitionsDecreased, partitions: 2},
+		{name: "a shorter log", source: topic("source", 5, 5), mirror: topic("mirror", 5, 6), failed: link.MirrorUnexpectedTruncation, partitions: 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, west := newSites(t)
+				east, west := newSitesOn(t, c.entry)
+				west.skipsChecks = true
 				var local fixedTopic
 				local.Store(&store.TopicInfo{})
-				var err error
-				west.cluster, err = store.New("west", west.backend, &store.Options{Host: "host-1", Dialer: identifiedPeer(east.cluster), Topics: &local})
-				west.must(err)
+				west.process = newProcess(t, c.entry, "west", west.backend, store.Options{Host: "host-1", Dialer: identifiedPeer(east.cluster), Topics: &local})
 				west.createMirrors("dr", "t")
 				local.Store(&c.mirror)
 
@@ -188,9 +188,12 @@ func TestMissingSource(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				_, west := newSites(t, "cluster.link.retry.timeout.ms", "20000")
+				west.skipsChecks = true
 				var exists atomic.Bool
 				west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
-					return job.CheckSource(ctx, store.TopicInfo{Exists: exists.Load()}, store.TopicInfo{})
+					source := logTo(0, 0)
+					source.Exists = exists.Load()
+					return job.CheckSource(ctx, source, store.TopicInfo{})
 				})
 				west.run(host.Options{})
 				settle()

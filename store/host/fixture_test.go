@@ -1,6 +1,7 @@
 package host_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,24 +18,31 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// site is a cluster whose data plane has no records, and does what a test tells it.
+// site is a cluster whose data plane has no records, and does what a test tells it. See [entry] for when a test may
+// run it by the function host.Run.
 type site struct {
 	fakeplane.Script
+	*process
+	entry   entry
 	t       testing.TB
 	id      string
 	backend *faultkv.Backend
-	cluster *store.Cluster
-	monitor host.Monitor
 	other   *site
-	// These are for the clusters that are opened later. topics and log may be nil.
+	// These are for the processes that are opened later. log may be nil. Only deprecatedRun accepts nil topics, and
+	// heeds confirmsRestores.
 	topics           store.Topics
 	confirmsRestores bool
 	log              *slog.Logger
 
+	// skipsChecks leaves the calls of CheckSource to the test. Set it before the site runs.
+	skipsChecks bool
+
+	ids  sync.Map // the id of each topic that a duty has created; see [site.Topic]
 	cuts sync.Map // the offsets of each topic whose last duty was a Truncate
 
 	unreachable atomic.Bool  // the other cluster
@@ -49,30 +57,71 @@ type site struct {
 
 // newSites returns two clusters with a bidirectional link called dr, which has these configs.
 func newSites(t testing.TB, configs ...string) (east, west *site) {
-	east, west = newSite(t, "east"), newSite(t, "west")
+	return newSitesOn(t, hostNew, configs...)
+}
+
+// newSitesOn is newSites for an entry. On deprecatedRun, the sites neither describe their topics nor check a source.
+func newSitesOn(t testing.TB, e entry, configs ...string) (east, west *site) {
+	east, west = newSiteOn(t, e, "east"), newSiteOn(t, e, "west")
 	east.other, west.other = west, east
 	east.createLink("dr", configs...)
 	west.createLink("dr", configs...)
 	return east, west
 }
 
-func newSite(t testing.TB, id string) *site {
-	s := &site{t: t, id: id, backend: faultkv.New(memstore.New(nil)), behavior: map[fsm.DutyKind]func(context.Context, *host.Job) error{}}
-	s.Script = fakeplane.Script{Do: s.call, Drained: []int64{7, 8}, Stopped: []int64{3, 4}, TruncatedID: "truncated-id"}
-	s.cluster = s.open("host-1")
+func newSite(t testing.TB, id string) *site { return newSiteOn(t, hostNew, id) }
+
+func newSiteOn(t testing.TB, e entry, id string) *site {
+	s := &site{t: t, entry: e, id: id, backend: faultkv.New(memstore.New(nil)), behavior: map[fsm.DutyKind]func(context.Context, *host.Job) error{}}
+	s.Script = fakeplane.Script{Do: s.call, Drained: []int64{7, 8}, Stopped: []int64{3, 4}, TruncatedID: topicID}
+	if e == hostNew {
+		s.topics = s
+	} else {
+		s.skipsChecks = true
+	}
+	s.process = s.open("host-1")
 	return s
 }
 
-// open returns the cluster of a process with that name.
-func (s *site) open(name string) *store.Cluster {
+// open returns a process with that name.
+func (s *site) open(name string) *process {
 	s.t.Helper()
-	var topics store.Topics
+	return s.openOn(s.backend, store.Options{Host: name})
+}
+
+// openOn returns a process with further settings, or with another way to the store.
+func (s *site) openOn(backend kv.Backend, opts store.Options) *process {
+	s.t.Helper()
+	opts.Dialer, opts.ConfirmRestores, opts.Logger = s, s.confirmsRestores, s.log
 	if s.topics != nil {
-		topics = cutTopics{s.topics, &s.cuts}
+		opts.Topics = cutTopics{s.topics, &s.cuts}
 	}
-	c, err := store.New(s.id, s.backend, &store.Options{Host: name, Dialer: s, Topics: topics, ConfirmRestores: s.confirmsRestores, Logger: s.log})
-	s.must(err)
-	return c
+	return newProcess(s.t, s.entry, s.id, backend, opts)
+}
+
+// topicID is the id of all topics, unless a test needs another.
+const topicID = "topic-id"
+
+// logTo describes a topic whose partitions begin at 0.
+func logTo(ends ...int64) store.TopicInfo {
+	return store.TopicInfo{Exists: true, ID: topicID, Partitions: len(ends), StartOffsets: make([]int64, len(ends)), EndOffsets: ends}
+}
+
+func withID(id string, log store.TopicInfo) store.TopicInfo {
+	log.ID = id
+	return log
+}
+
+// Topic describes a log with the ends 7 and 8. East has all topics from the start, and west those that a duty has
+// created.
+func (s *site) Topic(_ context.Context, name string) (store.TopicInfo, error) {
+	if id, ok := s.ids.Load(name); ok {
+		return withID(id.(string), logTo(7, 8)), nil
+	}
+	if s.id == "east" {
+		return logTo(7, 8), nil
+	}
+	return store.TopicInfo{}, nil
 }
 
 func (s *site) must(err error) {
@@ -85,20 +134,21 @@ func (s *site) must(err error) {
 func (s *site) createLink(name string, configs ...string) {
 	s.t.Helper()
 	r := link.NewCreateRequest(append([]string{"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092"}, configs...)...)
-	_, err := s.cluster.CreateLink(s.t.Context(), name, r, nil)
+	_, err := s.cluster.CreateLink(asAdmin(s.t.Context()), name, r, nil)
 	s.must(err)
 }
 
 func (s *site) setConfig(name, value string) {
 	s.t.Helper()
-	_, err := s.cluster.AlterLinkConfigs(s.t.Context(), "dr", link.NewAlterConfigsRequest(link.SetConfig(name, value)), nil)
+	_, err := s.cluster.AlterLinkConfigs(asAdmin(s.t.Context()), "dr", link.NewAlterConfigsRequest(link.SetConfig(name, value)), nil)
 	s.must(err)
 }
 
 func (s *site) createMirrors(linkName string, topics ...string) {
 	s.t.Helper()
 	for _, topic := range topics {
-		_, err := s.cluster.CreateMirror(s.t.Context(), linkName, &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+		s.ids.Delete(topic) // the log of an earlier topic with that name
+		_, err := s.cluster.CreateMirror(asAdmin(s.t.Context()), linkName, &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
 		s.must(err)
 	}
 }
@@ -118,7 +168,7 @@ func (s *site) alter(verb link.Verb, topics ...string) {
 		if m, err := s.cluster.FindMirror(s.t.Context(), topic); err == nil {
 			name = m.Link
 		}
-		_, err := s.cluster.AlterMirror(s.t.Context(), name, topic, verb, nil)
+		_, err := s.cluster.AlterMirror(asAdmin(s.t.Context()), name, topic, verb, nil)
 		s.must(err)
 	}
 }
@@ -140,23 +190,7 @@ func (s *site) wantStatus(want link.MirrorStatus, topics ...string) {
 }
 
 // run calls Run until the test ends, or until stop is called, which returns its result.
-func (s *site) run(opts host.Options) (stop func() error) {
-	opts.Monitor = &s.monitor
-	return startRun(s.t, s.cluster, s, &opts)
-}
-
-func startRun(t testing.TB, cluster *store.Cluster, plane host.DataPlane, opts *host.Options) (stop func() error) {
-	ctx, cancel := context.WithCancel(t.Context())
-	result := make(chan error, 1)
-	go func() { result <- host.Run(ctx, cluster, plane, opts) }()
-
-	stop = sync.OnceValue(func() error {
-		cancel()
-		return <-result
-	})
-	t.Cleanup(func() { stop() })
-	return stop
-}
+func (s *site) run(opts host.Options) (stop func() error) { return s.runWith(s, &opts) }
 
 // on sets what the data plane does for a kind of duty. Without it, or with nil, each succeeds at once.
 func (s *site) on(kind fsm.DutyKind, do func(context.Context, *host.Job) error) {
@@ -183,6 +217,15 @@ func (s *site) wantCalls(want ...string) {
 
 func (s *site) call(ctx context.Context, job *host.Job) error {
 	s.cuts.Delete(job.Duty.Topic)
+	checks := !s.skipsChecks && slices.Contains([]fsm.DutyKind{fsm.Fetch, fsm.Synchronize, fsm.Drain}, job.Duty.Kind)
+	// The first checks store the topic's offsets and its id, and each of them ends its job. Tests don't see those calls.
+	if checks && (!logcheck.HasBegun(&job.Mirror.Copy) || job.Mirror.TopicID == "") {
+		if err := s.checkSource(ctx, job); err != nil {
+			return err
+		}
+	}
+	s.ids.LoadOrStore(job.Duty.Topic, topicID)
+
 	s.mu.Lock()
 	s.calls = append(s.calls, string(job.Duty.Kind)+" "+job.Duty.Topic)
 	do := s.behavior[job.Duty.Kind]
@@ -195,8 +238,24 @@ func (s *site) call(ctx context.Context, job *host.Job) error {
 	}
 	if job.Duty.Kind == fsm.Truncate {
 		s.cuts.Store(job.Duty.Topic, job.Duty.Offsets)
+		s.ids.Store(job.Duty.Topic, s.TruncatedID)
+	}
+	if checks {
+		return s.checkSource(ctx, job)
 	}
 	return nil
+}
+
+// checkSource calls CheckSource with logs that agree with the store. A new mirror topic has no log until its first
+// offsets are stored, and has all records from then on.
+func (s *site) checkSource(ctx context.Context, job *host.Job) error {
+	m := &job.Mirror
+	source := withID(cmp.Or(m.SourceID, topicID), logTo(7, 8))
+	if m.TopicID == "" && !logcheck.HasBegun(&m.Copy) {
+		return job.CheckSource(ctx, source, store.TopicInfo{})
+	}
+	s.ids.LoadOrStore(m.Topic, topicID)
+	return job.CheckSource(ctx, source, withID(cmp.Or(m.TopicID, topicID), logTo(7, 8)))
 }
 
 // cutTopics are the topics of a site. A log that was truncated has its old ends again after the next duty.
@@ -227,7 +286,7 @@ func (s *site) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 
 	s.other.mu.Lock()
 	defer s.other.mu.Unlock()
-	return overBytes(s.other.cluster), nil
+	return overBytes(s.other.serving()), nil
 }
 
 func (s *site) failDials(err error) {

@@ -3,7 +3,6 @@ package host_test
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -24,31 +23,23 @@ const earlierLogWarning = "has a log before its first copy"
 // racedServer is the process that has the log of t and its gate. Another process creates the mirror topic.
 type racedServer struct {
 	*logServer
-	start func()
 }
 
 // onBothEntries runs a test for a west on Run and on a Host, which has not started. East has four records.
 func onBothEntries(t *testing.T, name string, test func(t *testing.T, east *logServer, west *racedServer)) {
-	for _, entry := range []string{"Run", "Host"} {
-		bubbleRun(t, name+"/"+entry, func(t *testing.T) {
-			east, w := newLogServers(t, nil)
+	for entryName, e := range bothEntries {
+		bubbleRun(t, name+"/"+entryName, func(t *testing.T) {
+			east, w := newLogServers(t, func(_, west *logServer) { west.entry = e })
 			east.produce(0, "a=1", "a=2", "a=3", "b=4")
 			settle()
 			w.stop()
 
-			west := &racedServer{logServer: w, start: w.run}
+			west := &racedServer{logServer: w}
 			west.Guard = func(ctx context.Context, c *fakeplane.Change) error {
 				if err := c.Topic.Gate.AdmitDuty(ctx, w.cluster, c.Job.Duty); err != nil {
 					return err
 				}
 				return c.Apply()
-			}
-			if entry == "Host" {
-				server := &hosted{logServer: w}
-				var err error
-				server.host, err = host.New(w.id, "h", w.backend, server, &store.Options{Logger: slog.New(slog.NewTextHandler(w, nil))})
-				w.must(err)
-				west.start = server.run
 			}
 			test(t, east, west)
 		})
@@ -74,7 +65,7 @@ func (s *racedServer) race(records ...string) {
 
 	produce := sync.OnceValue(func() error { return s.offer(records...) })
 	backend.Before(faultkv.Commit, func(context.Context, faultkv.Call) error { return produce() })
-	_, err = creator.CreateMirror(s.t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+	_, err = creator.CreateMirror(asAdmin(s.t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
 	s.must(err)
 }
 
@@ -107,7 +98,7 @@ func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
 		onBothEntries(t, source+"/a record before the commit", func(_ *testing.T, east *logServer, west *racedServer) {
 			prepare(east)
 			west.race("own=1")
-			west.start()
+			west.run()
 			west.wantFailedWith("own=1")
 			if source != "whole" && !strings.Contains(west.warnings(), "a client has created topic") {
 				west.t.Errorf("the log is %q", west.warnings())
@@ -120,7 +111,7 @@ func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
 			west.Send = func(_ context.Context, _ *host.Job, deliver func() error) error {
 				return errors.Join(produce(), deliver())
 			}
-			west.start()
+			west.run()
 			settle()
 			west.race()
 			west.wantFailedWith("own=1")
@@ -134,7 +125,7 @@ func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
 		if err := west.offer("late=1"); !errors.Is(err, host.ErrReadOnly) {
 			t.Errorf("a producer gets %v", err)
 		}
-		west.start()
+		west.run()
 		west.wantFailedWith("own=1")
 	})
 
@@ -142,21 +133,21 @@ func TestATopicThatAProducerHasCreatedGetsNoCopies(t *testing.T) {
 		trimSource(east)
 		west.race("own=1")
 		west.alter(link.Promote)
-		west.start()
+		west.run()
 		west.wantFailedWith("own=1")
 	})
 
 	onBothEntries(t, "the options have no comparison", func(_ *testing.T, _ *logServer, west *racedServer) {
-		west.opts.PrefixOfSource = nil
+		west.opts.PrefixOfSource = nil // for a Host, the fixture then calls all records equal
 		west.race("own=1")
-		west.start()
+		west.run()
 		west.wantFailedWith("own=1")
 	})
 }
 
 func TestAnEmptyRacedTopicFailsAlthoughItsNameWasReversed(t *testing.T) {
 	onBothEntries(t, "there and back", func(t *testing.T, east *logServer, west *racedServer) {
-		west.start()
+		west.run()
 		west.createMirror()
 		west.alter(link.ReverseAndStart)
 		east.alter(link.ReverseAndStart)
@@ -196,7 +187,7 @@ func TestALogThatNoGateKnowsIsComparedOrCausesAWarning(t *testing.T) {
 	raceAndRestart := func(west *racedServer) {
 		west.race("own=1")
 		west.with(func() { west.data.Gate = host.Gate{} })
-		west.start()
+		west.run()
 	}
 
 	onBothEntries(t, "whole", func(_ *testing.T, _ *logServer, west *racedServer) {
@@ -214,6 +205,7 @@ func TestALogThatNoGateKnowsIsComparedOrCausesAWarning(t *testing.T) {
 	})
 	bubbleRun(t, "without topic ids, which only Run allows", func(t *testing.T) {
 		east, west := newLogServers(t, func(_, west *logServer) {
+			west.entry = deprecatedRun
 			west.Logs.Describe = func(topic *fakeplane.Topic, info *store.TopicInfo) {
 				west.describe(topic, info)
 				info.ID = ""
@@ -242,7 +234,7 @@ func TestAGateThatIsOutOfDateFailsNoTopic(t *testing.T) {
 
 	onBothEntries(t, "the producer has created nothing", func(t *testing.T, _ *logServer, west *racedServer) {
 		west.with(func() { west.data.Gate = openGate(west.logServer) })
-		west.start()
+		west.run()
 		west.createMirror()
 		west.wantLog(0, 0, 4, "a=1", "a=2", "a=3", "b=4")
 		if strings.Contains(west.warnings(), earlierLogWarning) {
@@ -251,7 +243,7 @@ func TestAGateThatIsOutOfDateFailsNoTopic(t *testing.T) {
 	})
 
 	onBothEntries(t, "the mirror topic is older, as after an import", func(_ *testing.T, east *logServer, west *racedServer) {
-		west.start()
+		west.run()
 		west.createMirror()
 		time.Sleep(2 * time.Minute)
 		west.with(func() { west.data.Gate = openGate(west.logServer) })
@@ -262,7 +254,7 @@ func TestAGateThatIsOutOfDateFailsNoTopic(t *testing.T) {
 
 	onBothEntries(t, "a former source had no Fence", func(t *testing.T, east *logServer, west *racedServer) {
 		gate := openGate(east)
-		west.start()
+		west.run()
 		west.createMirror()
 		west.alter(link.ReverseAndStart)
 

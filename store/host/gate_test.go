@@ -82,7 +82,7 @@ func TestGateChecksEachNewWriter(t *testing.T) {
 	cancel()
 	want("a canceled Fetch", gate.AdmitDuty(canceled, west.cluster, fetch), context.Canceled)
 
-	west.must(west.cluster.DeleteLink(ctx, "dr", &store.DeleteLinkOptions{Force: true}))
+	west.must(west.cluster.DeleteLink(asAdmin(ctx), "dr", &store.DeleteLinkOptions{Force: true}))
 	want("a producer after the deletion of the link", gate.AdmitProducer(ctx, west.cluster, "t"), nil)
 	want("a late Fetch", gate.AdmitDuty(ctx, west.cluster, fetch), host.ErrOvertaken)
 }
@@ -90,7 +90,7 @@ func TestGateChecksEachNewWriter(t *testing.T) {
 // gatedLog is the gate of a log at its leader. Its lock is a channel, because virtual time stands still for a mutex.
 type gatedLog struct {
 	lock   chan struct{}
-	leader *store.Cluster
+	leader *process
 	gate   host.Gate
 }
 
@@ -106,18 +106,19 @@ type gatedServer struct {
 func newGatedServer(s *site, topics []string) (_ *gatedServer, start func()) {
 	g := &gatedServer{site: s, logs: map[string]*gatedLog{}}
 	g.plane = fakeplane.Plane{
-		Logs:    &fakeplane.Logs{Describe: func(_ *fakeplane.Topic, info *store.TopicInfo) { info.ID = "" }},
+		Logs:    &fakeplane.Logs{Describe: func(_ *fakeplane.Topic, info *store.TopicInfo) { info.ID = topicID }},
 		Connect: func(context.Context, *host.Job) (*fakeplane.Logs, error) { return g.source.plane.Logs, nil },
-		Check:   fakeplane.SkipCheck,
 		Send:    g.send,
 	}
-	processes := []*store.Cluster{s.cluster, s.open("host-2"), s.open("host-3")}
+	s.topics = g.plane.Logs
+	s.reopen("host-1")
+	processes := []*process{s.process, s.open("host-2"), s.open("host-3")}
 	for i, topic := range topics {
 		g.logs[topic] = &gatedLog{lock: make(chan struct{}, 1), leader: processes[i%len(processes)]}
 	}
 	return g, func() {
 		for _, p := range processes {
-			startRun(s.t, p, &g.plane, nil)
+			p.runWith(&g.plane, nil)
 		}
 	}
 }
@@ -131,7 +132,7 @@ func (g *gatedServer) locked(topic string, do func(*gatedLog) error) error {
 
 func (g *gatedServer) produce(topic, record string) error {
 	return g.locked(topic, func(l *gatedLog) error {
-		err := l.gate.AdmitProducer(g.t.Context(), l.leader, topic)
+		err := l.gate.AdmitProducer(g.t.Context(), l.leader.serving(), topic)
 		if err == nil {
 			g.write(topic, record)
 		}
@@ -151,7 +152,7 @@ func (g *gatedServer) write(topic string, records ...string) {
 
 func (g *gatedServer) send(ctx context.Context, job *host.Job, deliver func() error) error {
 	return g.locked(job.Duty.Topic, func(l *gatedLog) error {
-		if err := l.gate.AdmitDuty(ctx, l.leader, job.Duty); err != nil {
+		if err := l.gate.AdmitDuty(ctx, l.leader.serving(), job.Duty); err != nil {
 			return err
 		}
 		return deliver()
@@ -163,6 +164,9 @@ func gatedServers(t *testing.T, topics ...string) (east, west *gatedServer) {
 	east, startEast := newGatedServer(e, topics)
 	west, startWest := newGatedServer(w, topics)
 	east.source, west.source = west, east
+	for _, topic := range topics {
+		east.plane.Create(topic, 1)
+	}
 	startEast()
 	startWest()
 	return east, west
@@ -281,10 +285,11 @@ func TestGateFollowsAnImport(t *testing.T) {
 		from.alter(link.Pause, "paused")
 		var export bytes.Buffer
 		from.must(from.cluster.Export(t.Context(), &export, nil))
+		time.Sleep(2 * time.Minute) // or the forgotten gate takes its producers for a race with the creation
 
 		topics := []string{"paused", "active", "forgotten", "ordinary"}
 		east, west := gatedServers(t, topics...)
-		west.must(west.cluster.DeleteLink(t.Context(), "dr", nil))
+		west.must(west.cluster.DeleteLink(asAdmin(t.Context()), "dr", nil))
 		for _, topic := range topics {
 			west.must(errors.Join(east.produce(topic, "one"), east.produce(topic, "two"), west.produce(topic, "one")))
 		}

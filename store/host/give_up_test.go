@@ -47,7 +47,7 @@ func TestAPauseGivesUpAReversalThatWaits(t *testing.T) {
 				east.wantShown(link.MirrorPendingMirror, "pause the mirror topic on the other cluster")
 			}
 
-			_, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.Pause, nil)
+			_, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.Pause, nil)
 			west.must(err)
 			settle()
 			wantWriter(east, west)
@@ -70,22 +70,22 @@ func TestAPauseEndsNoOtherReversal(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.hold(fsm.Drain, store.ErrNotYet)
 		west.alter(link.ReverseAndStart)
-		if _, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
+		if _, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
 			t.Errorf("without a reason, the pause has the error %v", err)
 		}
 
 		west.hold(fsm.Drain, errGroupInUse)
 		time.Sleep(time.Minute)
-		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
+		if _, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
 			t.Errorf("the pause of the fenced topic has the error %v", err)
 		}
 
 		strict, err := store.New("west", west.backend, &store.Options{Policy: fsm.Policy{Strict: true}})
 		west.must(err)
-		if _, err := strict.AlterMirror(t.Context(), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
+		if _, err := strict.AlterMirror(asAdmin(t.Context()), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
 			t.Errorf("under the strict policy, the pause has the error %v", err)
 		}
-		(&logServer{t: t, cluster: strict}).wantReasonText("delete the link with force")
+		(&logServer{t: t, process: &process{cluster: strict}}).wantReasonText("delete the link with force")
 	})
 }
 
@@ -162,17 +162,15 @@ func TestGivingUpWhileTheOtherClusterIsDown(t *testing.T) {
 func mirrorOverSecondLink(source *logServer) *logServer {
 	ctx := source.t.Context()
 	north := newLogServer(source.t, "north", source)
-	north.opts = host.Options{Monitor: &north.monitor, Logger: source.opts.Logger, PrefixOfSource: north.prefixOfSource}
-	var err error
-	north.cluster, err = store.New("north", north.backend, &store.Options{Host: "h", Dialer: north, Topics: north})
-	north.must(err)
+	north.opts = host.Options{Logger: source.opts.Logger, PrefixOfSource: north.prefixOfSource}
+	north.open(north.backend, store.Options{})
 
 	request := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "other:9092")
-	_, err = source.cluster.CreateLink(ctx, "second", request, &store.CreateLinkOptions{SkipRemote: true})
+	_, err := source.cluster.CreateLink(asAdmin(ctx), "second", request, &store.CreateLinkOptions{SkipRemote: true})
 	source.must(err)
-	_, err = north.cluster.CreateLink(ctx, "second", request, nil)
+	_, err = north.cluster.CreateLink(asAdmin(ctx), "second", request, nil)
 	north.must(err)
-	_, err = north.cluster.CreateMirror(ctx, "second", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+	_, err = north.cluster.CreateMirror(asAdmin(ctx), "second", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
 	north.must(err)
 	return north
 }
@@ -186,13 +184,13 @@ func TestAPromotedTopicChangesRolesOverAnotherLinkOnceItsOwnIsDeleted(t *testing
 		north.run()
 
 		for s, verb := range map[*logServer]link.Verb{north: link.ReverseAndStart, west: link.TruncateAndRestore} {
-			if _, err := s.cluster.AlterMirror(ctx, "second", "t", verb, nil); err == nil || !strings.Contains(err.Error(), "delete that link") {
+			if _, err := s.cluster.AlterMirror(asAdmin(ctx), "second", "t", verb, nil); err == nil || !strings.Contains(err.Error(), "delete that link") {
 				t.Errorf("%s has the error %v", verb, err)
 			}
 		}
 
-		west.must(west.cluster.DeleteLink(ctx, "dr", nil))
-		_, err := north.cluster.AlterMirror(ctx, "second", "t", link.ReverseAndStart, nil)
+		west.must(west.cluster.DeleteLink(asAdmin(ctx), "dr", nil))
+		_, err := north.cluster.AlterMirror(asAdmin(ctx), "second", "t", link.ReverseAndStart, nil)
 		north.must(err)
 		time.Sleep(time.Minute)
 		wantWriter(north, west)
@@ -205,7 +203,7 @@ func TestTheLoserOfTwoReversalsMirrorsTheWinner(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		north := mirrorOverSecondLink(east)
 		alterNorth := func(verb link.Verb) {
-			_, err := north.cluster.AlterMirror(ctx, "second", "t", verb, nil)
+			_, err := north.cluster.AlterMirror(asAdmin(ctx), "second", "t", verb, nil)
 			north.must(err)
 		}
 
@@ -213,7 +211,7 @@ func TestTheLoserOfTwoReversalsMirrorsTheWinner(t *testing.T) {
 		west.alter(link.ReverseAndStart)
 		north.run()
 		time.Sleep(time.Minute)
-		shown := north.cluster.Do(ctx, store.Call{
+		shown := north.cluster.Do(asAdmin(ctx), store.Call{
 			Operation: link.OpGetMirror, Link: "second", Topic: "t", Query: url.Values{"include_state_transition_errors": {"true"}},
 		})
 		if !strings.Contains(string(shown.Body), "another link has reversed it") {
@@ -240,7 +238,7 @@ func TestTheAdviceForAFailedFormerSource(t *testing.T) {
 		east.alter(link.Resume)
 		east.wantShown(link.MirrorFailed, "")
 
-		_, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil)
+		_, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil)
 		if err == nil || !strings.Contains(err.Error(), "delete it and create it again") || !strings.Contains(err.Error(), "don't restore its source") {
 			t.Fatalf("the restore has the error %v", err)
 		}

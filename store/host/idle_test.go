@@ -130,7 +130,7 @@ func (idleServer) Tasks() *host.Tasks                                   { return
 // includes probes, ticks, garbage collections and a round of each task.
 func BenchmarkIdle(b *testing.B) {
 	const topics = 100_000
-	_, west := newSites(b, slices.Concat(autoCreateAll, syncAllGroups, syncACLsOfAnn)...)
+	_, west := newSitesOn(b, deprecatedRun, slices.Concat(autoCreateAll, syncAllGroups, syncACLsOfAnn)...)
 	server := newIdleTasks(numberedTopics("orders-", topics))
 	west.createMirrors("dr", server.topics...)
 	tasks := &host.Tasks{SourceTopics: server.sourceTopics, Configs: server, Offsets: server, ACLs: server}
@@ -147,7 +147,7 @@ func BenchmarkIdle(b *testing.B) {
 
 	// start returns when the first rounds and the audit have ended.
 	start := func(b *testing.B, run func(context.Context), steps ...*atomic.Int64) (stop func()) {
-		ctx, cancel := context.WithCancel(b.Context())
+		ctx, cancel := context.WithCancel(store.WithActor(b.Context(), autoCreator))
 		var running sync.WaitGroup
 		for _, done := range steps {
 			done.Store(0)
@@ -190,7 +190,7 @@ func BenchmarkIdle(b *testing.B) {
 	})
 	b.Run("Tasks", func(b *testing.B) {
 		measure(b, func(ctx context.Context) {
-			host.Run(ctx, west.cluster, plane, &host.Options{Monitor: &west.monitor, Tasks: tasks})
+			host.Run(ctx, west.cluster, plane, &host.Options{Monitor: west.monitor, Tasks: tasks})
 		}, &fetches, &server.endsRead)
 	})
 	b.Run("Work", func(b *testing.B) {

@@ -21,16 +21,23 @@ import (
 )
 
 // logEnds gives all topics the same end offsets.
-type logEnds struct{ atomic.Pointer[[]int64] }
+type logEnds struct {
+	atomic.Pointer[[]int64]
+	omitsIDAndStarts bool
+}
 
 func (l *logEnds) set(ends ...int64) { l.Store(&ends) }
 
 func (l *logEnds) Topic(context.Context, string) (store.TopicInfo, error) {
-	return store.TopicInfo{Exists: true, Partitions: 2, EndOffsets: *l.Load()}, nil
+	ends := *l.Load()
+	if l.omitsIDAndStarts {
+		return store.TopicInfo{Exists: true, Partitions: 2, EndOffsets: ends}, nil
+	}
+	return logTo(ends...), nil
 }
 
 func (s *site) withLogEnds(ends ...int64) *logEnds {
-	l := &logEnds{}
+	l := &logEnds{omitsIDAndStarts: s.entry == deprecatedRun}
 	l.set(ends...)
 	s.topics = l
 	s.reopen("host-1")
@@ -51,8 +58,9 @@ func (s *site) wantTruncation(want bool) {
 
 // restoringSite returns a site that has been asked to truncate a log with the ends 9 and 6 to 3 and 4. A producer
 // appends a record before the fence. Its data plane hangs in a duty.
+// The site lacks ConfirmRestores, so it needs the function Run.
 func restoringSite(t *testing.T, hangs fsm.DutyKind) (_ *site, _ *logEnds, stop func() error) {
-	east, west := newSites(t)
+	east, west := newSitesOn(t, deprecatedRun)
 	log := east.withLogEnds(9, 6)
 	west.createMirrors("dr", "t")
 	west.alter(link.Failover, "t")
@@ -107,7 +115,8 @@ func TestAResumedRestoreTruncatesOnlyTheLogThatWasFenced(t *testing.T) {
 	}
 }
 
-// A Truncate may replace the topic. The record of the topic's last stop has the id "truncated-id".
+// A Truncate may replace the topic. The record of the topic's last stop has the id topicID.
+// Only the function Run resumes such a restore.
 func TestAResumedRestoreRemovesNoRecordOfAnotherTopic(t *testing.T) {
 	for _, c := range []struct {
 		name, id  string
@@ -121,7 +130,7 @@ func TestAResumedRestoreRemovesNoRecordOfAnotherTopic(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, _ := formerSource(t)
+				east, _ := formerSourceOn(t, deprecatedRun)
 				east.switchOverAndBack()
 				east.confirmsRestores = false
 				has := func(id string, end int64) {
@@ -168,7 +177,8 @@ func TestARestoreThatIsResumedBeforeItsFence(t *testing.T) {
 
 func TestATruncateThatIsRepeatedGoesOn(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		east, log, _ := restoringSite(t, fsm.Truncate)
+		east, log := formerSource(t)
+		east.requestRestore(fsm.Truncate)
 		log.set(5, 6) // when its time is up
 		time.Sleep(time.Minute)
 		east.wantTruncation(true)
@@ -194,6 +204,7 @@ func TestABackupUnderARunningHostTruncatesNothingAgain(t *testing.T) {
 }
 
 // The file is the first export with the ends of a log. It is never written anew.
+// Only the function Run resumes such a restore.
 func TestTheFirstExportOfARestoreKeepsItsMeaning(t *testing.T) {
 	export, err := os.ReadFile("testdata/restore-export.json")
 	if err != nil {
@@ -201,8 +212,8 @@ func TestTheFirstExportOfARestoreKeepsItsMeaning(t *testing.T) {
 	}
 	for end, truncates := range map[int64]bool{9: true, 10: false} {
 		bubble.Test(t, func(t *testing.T) {
-			east := newSite(t, "east")
-			east.other = newSite(t, "west")
+			east := newSiteOn(t, deprecatedRun, "east")
+			east.other = newSiteOn(t, deprecatedRun, "west")
 			east.withLogEnds(end, 4)
 			east.must(east.cluster.Import(t.Context(), bytes.NewReader(export)))
 			east.run(host.Options{})
@@ -239,7 +250,7 @@ func TestAnImportedMirrorCatchesUpWithTheSequenceOfItsSource(t *testing.T) {
 				east.must(east.monitor.Status().Err())
 				west.must(west.monitor.Status().Err())
 
-				if _, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+				if _, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 					t.Fatal("the topic that stopped last can be truncated")
 				}
 				east.alter(link.TruncateAndRestore, "t")
@@ -256,7 +267,7 @@ func TestImportNamesTheRecordsOfADeletedLink(t *testing.T) {
 		west := east.other
 		var export bytes.Buffer
 		west.must(west.cluster.Export(t.Context(), &export, nil))
-		west.must(west.cluster.DeleteLink(t.Context(), "dr", nil))
+		west.must(west.cluster.DeleteLink(asAdmin(t.Context()), "dr", nil))
 
 		err := west.cluster.Import(t.Context(), &export)
 		if !errors.Is(err, store.ErrLinkExists) || !strings.Contains(err.Error(), "records of deleted links") {
@@ -268,9 +279,9 @@ func TestImportNamesTheRecordsOfADeletedLink(t *testing.T) {
 func TestARestoreCountsRecordsIfTheStopHasMorePartitions(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, _ := formerSource(t)
-		east.topics = fake.Topics{Exists: true, Partitions: 1, EndOffsets: []int64{9}}
+		east.topics = fake.Topics(logTo(9))
 
-		got, err := east.open("api").AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+		got, err := east.open("api").cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 		if want := []link.PartitionTruncation{{OffsetTruncatedTo: 3, MessagesTruncated: 6}}; err != nil || !slices.Equal(got.Truncated, want) {
 			t.Errorf("%+v, %v; want %+v", got.Truncated, err, want)
 		}
@@ -278,15 +289,15 @@ func TestARestoreCountsRecordsIfTheStopHasMorePartitions(t *testing.T) {
 }
 
 func TestAReplacedTopicHasItsOwnNumberOfPartitions(t *testing.T) {
-	for id, want := range map[string]int{"truncated-id": 2, "other-id": 1} {
+	for id, want := range map[string]int{topicID: 2, "other-id": 1} {
 		bubble.Test(t, func(t *testing.T) {
 			east, _ := formerSource(t)
 			east.requestRestore(fsm.Drain)
 			east.alter(link.Failover, "t")
 			settle()
-			east.topics = fake.Topics{Exists: true, ID: id, Partitions: 1}
+			east.topics = fake.Topics(withID(id, logTo(9)))
 
-			got, err := east.open("api").PeerTopic(t.Context(), east.mirror("t").LinkID, "t")
+			got, err := east.open("api").cluster.PeerTopic(t.Context(), east.mirror("t").LinkID, "t")
 			if err != nil || got.Partitions != want {
 				t.Errorf("with the id %s: %d partitions, %v; want %d", id, got.Partitions, err, want)
 			}

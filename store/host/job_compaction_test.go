@@ -48,7 +48,7 @@ func TestNoRecordIsCompactedThatTheSourceKeeps(t *testing.T) {
 		east.setConfig("a", "cleanup.policy", "compact")
 		east.produce("a", 12)
 		plane := &compacting{DataPlane: west, broker: west}
-		startRun(t, west.cluster, plane, west.options())
+		west.runWith(plane, west.options())
 		time.Sleep(time.Minute)
 
 		west.on(failing("remote configs", errNotAuthorized))

@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
+// A Host rejects these descriptions earlier, with another text.
 func TestBothLogsNeedAStartForEachEnd(t *testing.T) {
 	uneven := logTo(5, 5)
 	uneven.StartOffsets = []int64{0}
@@ -20,7 +21,7 @@ func TestBothLogsNeedAStartForEachEnd(t *testing.T) {
 		"it has no offsets":          {logTo(5, 5), store.TopicInfo{Exists: true}},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
-			wantErrorText(t, newCopier(t, host.Options{}).check(test.source, test.mirror), "a start and an end for each partition")
+			wantErrorText(t, newCopierOn(t, deprecatedRun, host.Options{}).check(test.source, test.mirror), "a start and an end for each partition")
 		})
 	}
 }
@@ -29,6 +30,7 @@ func TestWhereATimestampLetsATopicBegin(t *testing.T) {
 	empty := logTo(0)
 	empty.ID = "new"
 	for name, test := range map[string]struct {
+		entry   entry
 		mirror  store.TopicInfo
 		offsets []int64
 		err     error
@@ -38,7 +40,7 @@ func TestWhereATimestampLetsATopicBegin(t *testing.T) {
 		"a missing topic":            {offsets: []int64{7}, want: []host.Position{{Start: 7, Next: 7}}},
 		"at the first record":        {offsets: []int64{0}, want: []host.Position{{}}},
 		"an empty one with a new id": {mirror: empty, offsets: []int64{7}, want: []host.Position{{Start: 7, Next: 7}}},
-		"one that may be restored":   {mirror: logTo(0), offsets: []int64{7}, want: []host.Position{{}}},
+		"one that may be restored":   {entry: deprecatedRun, mirror: withID("", logTo(0)), offsets: []int64{7}, want: []host.Position{{}}},
 		"one with records":           {mirror: logWithID("new"), err: errBackendDown, want: []host.Position{{Next: 5}}},
 		"the offset is unknown":      {offsets: []int64{store.UnknownOffset}, text: "partition 0 are unknown"},
 		"the offset is omitted":      {text: "partition 0 are unknown"},
@@ -46,7 +48,7 @@ func TestWhereATimestampLetsATopicBegin(t *testing.T) {
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			offsetsAt := func(context.Context, *host.Job, time.Time) ([]int64, error) { return test.offsets, test.err }
-			c := newCopier(t, host.Options{OffsetsAt: offsetsAt}, "mirror.start.offset.spec", "2025-01-31T08:00:00Z")
+			c := newCopierOn(t, test.entry, host.Options{OffsetsAt: offsetsAt}, "mirror.start.offset.spec", "2025-01-31T08:00:00Z")
 			wantErrorText(t, c.check(logTo(9), test.mirror), test.text)
 			if got := c.job.Load().Positions(); !slices.Equal(got, test.want) {
 				t.Errorf("the positions are %v, want %v", got, test.want)
@@ -163,13 +165,14 @@ func TestADrainMustReachTheFirstKnownEnds(t *testing.T) {
 	}
 }
 
+// A Host rejects such a Drain.
 func TestADrainWithoutEndsIsJudgedByItsLog(t *testing.T) {
 	for name, test := range map[string]struct {
 		end  int64
 		want link.MirrorStatus
 	}{"complete": {5, link.MirrorStopped}, "short": {4, link.MirrorPendingStopped}} {
 		bubbleRun(t, name, func(t *testing.T) {
-			c := newCopier(t, host.Options{})
+			c := newCopierOn(t, deprecatedRun, host.Options{})
 			c.Drained = nil
 			c.request(link.Promote)
 			c.accept(logTo(5), logTo(test.end))

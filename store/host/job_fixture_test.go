@@ -30,7 +30,12 @@ type copier struct {
 
 // newCopier returns when the first Fetch has begun. The configs are those of the link.
 func newCopier(t *testing.T, opts host.Options, configs ...string) *copier {
-	_, west := newSites(t, configs...)
+	return newCopierOn(t, hostNew, opts, configs...)
+}
+
+func newCopierOn(t *testing.T, e entry, opts host.Options, configs ...string) *copier {
+	_, west := newSitesOn(t, e, configs...)
+	west.skipsChecks = true
 	c := &copier{site: west, results: make(chan error, 1)}
 	c.local.Store(&store.TopicInfo{})
 	c.topics = &c.local
@@ -106,16 +111,7 @@ func (c *copier) wantLogged(text string, times int) {
 	}
 }
 
-// logTo describes a topic without an id, whose partitions begin at 0.
-func logTo(ends ...int64) store.TopicInfo {
-	return store.TopicInfo{Exists: true, Partitions: len(ends), StartOffsets: make([]int64, len(ends)), EndOffsets: ends}
-}
-
-func logWithID(id string) store.TopicInfo {
-	log := logTo(5)
-	log.ID = id
-	return log
-}
+func logWithID(id string) store.TopicInfo { return withID(id, logTo(5)) }
 
 func compactedLogTo(end int64, tombstones time.Duration) store.TopicInfo {
 	log := logTo(end)

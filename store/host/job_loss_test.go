@@ -52,7 +52,7 @@ func (s *logServer) mirror() store.Mirror {
 
 func (s *logServer) acceptLoss() {
 	s.t.Helper()
-	_, err := s.cluster.AcceptLoss(s.t.Context(), "dr", "t", s.mirror().Revision)
+	_, err := s.cluster.AcceptLoss(asAdmin(s.t.Context()), "dr", "t", s.mirror().Revision)
 	s.must(err)
 	time.Sleep(time.Minute)
 }
@@ -70,7 +70,7 @@ func (s *logServer) wantLoss(kind link.LossKind, text string) {
 		s.t.Errorf("with a loss of the kind %s, the health is %v, and the text %q", kind, err, loss)
 	}
 	for verb, isRejected := range map[link.Verb]bool{link.Promote: isOpen, link.ReverseAndStart: kind != link.LossPassed, link.Failover: false} {
-		_, err := s.cluster.AlterMirror(s.t.Context(), "dr", "t", verb, &store.WriteOptions{ValidateOnly: true})
+		_, err := s.cluster.AlterMirror(asAdmin(s.t.Context()), "dr", "t", verb, &store.WriteOptions{ValidateOnly: true})
 		if errors.Is(err, fsm.ErrRejected) != isRejected || isRejected && !strings.Contains(err.Error(), "request a failover") {
 			s.t.Errorf("with a loss of the kind %s, a dry run of %s returns %v", kind, verb, err)
 		}
@@ -96,7 +96,7 @@ func TestEqualLogsArePromoted(t *testing.T) {
 			east.with(func() { east.log(0).Trim(5) })
 			west.run()
 			synctest.Wait()
-			wantHealthyFor(t, &west.monitor, time.Minute)
+			wantHealthyFor(t, west.monitor, time.Minute)
 			west.wantLoss(link.LossPassed, "missed 2 offsets that the source removed before they were copied, last the offsets 3 to 4 of partition 0 at 2000-01-01T00:0")
 
 			loseRecords(east, west)
@@ -114,7 +114,7 @@ func TestEqualLogsArePromoted(t *testing.T) {
 			west.alter(verb)
 			west.run()
 			synctest.Wait()
-			wantHealthyFor(t, &west.monitor, time.Minute)
+			wantHealthyFor(t, west.monitor, time.Minute)
 			west.wantShown(link.MirrorStopped, "")
 			west.wantLog(0, 4, 5, "e=1")
 			west.wantStopWarning("kind=Passed passed=1")
@@ -219,9 +219,7 @@ func TestAnAcceptanceCoversOnlyTheEndsOfItsTime(t *testing.T) {
 func TestALossThatAVerbFinds(t *testing.T) {
 	request := func(t *testing.T, verb link.Verb) (east, west *logServer) {
 		east, west = withOwnRetention(t, func(_, west *logServer) {
-			var err error
-			west.cluster, err = store.New("west", west.backend, &store.Options{Host: "h", Dialer: west, Topics: west, Policy: fsm.Policy{Strict: true}})
-			west.must(err)
+			west.open(west.backend, store.Options{Policy: fsm.Policy{Strict: true}})
 		})
 		west.must(west.stop())
 		east.produce(0, "d=1", "e=1")
@@ -374,7 +372,7 @@ func TestRecordsThatKeepPassingAreAnAlarm(t *testing.T) {
 	bubbleRun(t, "if the topic does not catch up", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.with(func() { west.batch = -1 })
-		overtake(east, 10, func() { wantHealthyFor(t, &west.monitor, 30*time.Second) })
+		overtake(east, 10, func() { wantHealthyFor(t, west.monitor, 30*time.Second) })
 		overtake(east, 2, func() { time.Sleep(30 * time.Second) })
 		wantErrorText(t, west.monitor.Status().Err(), "Passed: the source keeps removing records")
 
@@ -384,7 +382,7 @@ func TestRecordsThatKeepPassingAreAnAlarm(t *testing.T) {
 	})
 	bubbleRun(t, "not if it does", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
-		overtake(east, 20, func() { wantHealthyFor(t, &west.monitor, 30*time.Second) })
+		overtake(east, 20, func() { wantHealthyFor(t, west.monitor, 30*time.Second) })
 		west.wantLoss(link.LossPassed, "missed 1000 offsets")
 	})
 }
@@ -398,9 +396,7 @@ func TestASourceThatTrimsAllTheTimeIsCopied(t *testing.T) {
 			east, west := mirrored(t, func(_, west *logServer) {
 				slow := faultkv.New(west.backend)
 				slow.Delay(faultkv.Commit, 50*time.Millisecond)
-				var err error
-				west.cluster, err = store.New("west", slow, &store.Options{Host: "h", Dialer: west, Topics: west})
-				west.must(err)
+				west.open(slow, store.Options{})
 			})
 			east.produce(1, "other=1")
 			for range 500 {
@@ -461,7 +457,7 @@ func TestMovedCompactedPartition(t *testing.T) {
 		"it never was":            {func(east, west *logServer) { east.tombstones, west.tombstones = 0, 0 }, link.MirrorFailed},
 		"a shared record differs": {func(east, _ *logServer) { east.log(0).Records[0].Value = "other" }, link.MirrorFailed},
 		"the epoch ends earlier":  {func(east, _ *logServer) { east.log(0).Epochs[0].End = 1 }, link.MirrorFailed},
-		"nothing compares":        {func(_, west *logServer) { west.opts.PrefixOfSource = nil }, link.MirrorFailed},
+		"nothing compares":        {func(_, west *logServer) { west.dropComparison() }, link.MirrorFailed},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			east, west := newLogServers(t, compactedFor(24*time.Hour))

@@ -20,6 +20,7 @@ func TestWhenASecondMismatchIsFinal(t *testing.T) {
 	withEpochs := logTo(4)
 	withEpochs.Epochs = []store.EpochEnd{{End: 4}}
 	for name, test := range map[string]struct {
+		entry  entry // deprecatedRun for a server without PrefixOfSource
 		source store.TopicInfo
 		opts   host.Options
 		after  time.Duration
@@ -27,13 +28,13 @@ func TestWhenASecondMismatchIsFinal(t *testing.T) {
 	}{
 		"another id, not yet":                 {source: logWithID("other"), after: 4 * time.Second},
 		"another id, after 5 seconds":         {source: logWithID("other"), after: 5 * time.Second, final: true},
-		"a shorter log, at once":              {source: logTo(4), final: true},
-		"not if epochs would show a cut":      {source: withEpochs},
+		"a shorter log, at once":              {entry: deprecatedRun, source: logTo(4), final: true},
+		"not if epochs would show a cut":      {entry: deprecatedRun, source: withEpochs},
 		"not if the records would show a cut": {source: logTo(4), opts: host.Options{PrefixOfSource: sameRecords}},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
-			c := newCopier(t, test.opts)
-			c.accept(logWithID("source"), logTo(5))
+			c := newCopierOn(t, test.entry, test.opts)
+			c.accept(logTo(5), logTo(5))
 			if err := c.check(test.source, logTo(5)); !errors.Is(err, store.ErrNotYet) {
 				t.Errorf("the first error is %v", err)
 			}
@@ -48,20 +49,21 @@ func TestWhenASecondMismatchIsFinal(t *testing.T) {
 
 func TestRunFailsATopicWhoseClusterItCannotDial(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := newCopier(t, host.Options{})
+		c := newCopierOn(t, deprecatedRun, host.Options{})
 		c.unreachable.Store(true)
 		c.end(host.Failed(link.MirrorUnexpectedTruncation, nil))
 		c.wantStatus(link.MirrorFailed, "t")
 	})
 }
 
+// A Host rejects a source whose id can't be stored.
 func TestWhichIDOfASourceIsStored(t *testing.T) {
 	longest := strings.Repeat("x", 64)
 	for name, test := range map[string]struct{ id, want string }{
 		"64 characters": {longest, longest}, "65 characters": {longest + "x", ""}, "a space": {"a b", ""},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
-			c := newCopier(t, host.Options{})
+			c := newCopierOn(t, deprecatedRun, host.Options{})
 			c.accept(logWithID(test.id), logTo(5))
 			if got := c.mirror("t").SourceID; got != test.want {
 				t.Errorf("the id is %q, want %q", got, test.want)
@@ -73,21 +75,22 @@ func TestWhichIDOfASourceIsStored(t *testing.T) {
 func TestWhenAMirrorTopicCountsAsDeleted(t *testing.T) {
 	var missing store.TopicInfo
 	for name, test := range map[string]struct {
+		entry        entry // deprecatedRun for an incomplete description, or for a server without Tasks
 		told, actual store.TopicInfo
 		tasks        *host.Tasks
 		after        time.Duration
 		deleted      bool
 	}{
-		"missing for 4 seconds":        {missing, missing, nil, 4 * time.Second, false},
-		"missing for 5 seconds":        {missing, missing, nil, 5 * time.Second, true},
-		"Topics knows its id":          {missing, store.TopicInfo{Exists: true, ID: "first"}, nil, 5 * time.Second, false},
-		"Topics knows its ends":        {missing, logTo(5), &host.Tasks{}, 5 * time.Second, false},
-		"only the caller has found it": {logTo(5), missing, nil, 5 * time.Second, false},
-		"another id, with Tasks":       {logWithID("second"), logWithID("second"), &host.Tasks{}, 5 * time.Second, true},
-		"another id, without Tasks":    {logWithID("second"), logWithID("second"), nil, 5 * time.Second, false},
+		"missing for 4 seconds":        {hostNew, missing, missing, nil, 4 * time.Second, false},
+		"missing for 5 seconds":        {hostNew, missing, missing, nil, 5 * time.Second, true},
+		"Topics knows its id":          {deprecatedRun, missing, store.TopicInfo{Exists: true, ID: "first"}, nil, 5 * time.Second, false},
+		"Topics knows its ends":        {deprecatedRun, missing, logWithID(""), &host.Tasks{}, 5 * time.Second, false},
+		"only the caller has found it": {deprecatedRun, logWithID(""), missing, nil, 5 * time.Second, false},
+		"another id, with Tasks":       {hostNew, logWithID("second"), logWithID("second"), &host.Tasks{}, 5 * time.Second, true},
+		"another id, without Tasks":    {deprecatedRun, logWithID("second"), logWithID("second"), nil, 5 * time.Second, false},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
-			c := newCopier(t, host.Options{Tasks: test.tasks})
+			c := newCopierOn(t, test.entry, host.Options{Tasks: test.tasks})
 			c.accept(logTo(5), logWithID("first"))
 			c.local.Store(&test.actual)
 			first := c.job.Load().CheckSource(t.Context(), logTo(5), test.told)
@@ -150,9 +153,10 @@ func TestWhatCausesAnotherComparison(t *testing.T) {
 	}
 }
 
+// A Host puts no comparison off.
 func TestAComparisonThatIsPutOffEndsTheSleepOfAFetch(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := newCopier(t, host.Options{PrefixOfSource: func(ctx context.Context, _ *host.Job) (bool, error) { return true, wait(ctx, time.Second) }})
+		c := newCopierOn(t, deprecatedRun, host.Options{PrefixOfSource: func(ctx context.Context, _ *host.Job) (bool, error) { return true, wait(ctx, time.Second) }})
 		c.accept(logTo(5), logTo(5))
 		c.job.Load().Waker()
 		c.accept(logTo(6), logTo(5))
@@ -182,9 +186,10 @@ func TestALeaderThatIsBackCausesAComparison(t *testing.T) {
 	})
 }
 
+// Only the function Run can lack Topics.
 func TestAServerWithTopicsIsNotToldToSetThem(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c := newCopier(t, host.Options{})
+		c := newCopierOn(t, deprecatedRun, host.Options{})
 		c.accept(logTo(5), logTo(5))
 		c.wantLogged("set store.Options.Topics", 0)
 	})

@@ -24,7 +24,7 @@ func TestTasksRecoverSoonAfterTheOtherHalfIsCreated(t *testing.T) {
 		createLater("soon", 2500*time.Millisecond, time.Second)
 		east.createLink("late")
 		createLater("late", 11*time.Minute, 10*time.Second)
-		west.must(west.host.Cluster().DeleteLink(t.Context(), "dr", nil))
+		west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
 		createLater("dr", 2500*time.Millisecond, time.Second)
 	})
 }

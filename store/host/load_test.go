@@ -35,7 +35,7 @@ func TestDeletionsDoNotDelayAFailover(t *testing.T) {
 			return err
 		},
 		"links": func(west *site, name string) error {
-			return west.cluster.DeleteLink(west.t.Context(), name, &store.DeleteLinkOptions{Force: true})
+			return west.cluster.DeleteLink(asAdmin(west.t.Context()), name, &store.DeleteLinkOptions{Force: true})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -79,7 +79,7 @@ func TestSharesAreReleasedAfterTheWorkOfDeletedTopics(t *testing.T) {
 			_, err := west.cluster.Report(t.Context(), "dr", topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 			west.must(err)
 		}
-		startRun(t, west.open("host-2"), west, nil)
+		west.open("host-2").runWith(west, nil)
 		time.Sleep(100 * time.Millisecond)
 		west.createMirrors("dr", topics...)
 		settle()
@@ -156,15 +156,6 @@ func (b *remoteBackend) travel(ctx context.Context, _ faultkv.Call, send func() 
 	return err
 }
 
-// openOn returns the cluster of a process with another way to the store.
-func (s *site) openOn(b kv.Backend, opts store.Options) *store.Cluster {
-	s.t.Helper()
-	opts.Dialer = s
-	c, err := store.New(s.id, b, &opts)
-	s.must(err)
-	return c
-}
-
 // The polls of the fenced topics must not keep the other cluster's host from confirming its membership.
 func TestReversalOfSeveralLinksEnds(t *testing.T) {
 	t.Parallel()
@@ -182,14 +173,12 @@ func TestReversalOfSeveralLinksEnds(t *testing.T) {
 			west.alter(link.ReverseAndStart, numberedTopics(name+"-", topics)...)
 		}
 
-		processes := map[*site]*store.Cluster{}
 		for _, s := range []*site{east, west} {
-			processes[s] = s.openOn(newRemoteBackend(s, 4, 2500*time.Microsecond), store.Options{Host: "host-1"})
-			s.dial.Store(new(func(store.Link) (store.Peer, error) { return processes[s.other], nil }))
+			s.process = s.openOn(newRemoteBackend(s, 4, 2500*time.Microsecond), store.Options{Host: "host-1"})
+			s.dial.Store(new(func(store.Link) (store.Peer, error) { return s.other.serving(), nil }))
 		}
-		for s, p := range processes {
-			startRun(t, p, s, &host.Options{Monitor: &s.monitor})
-		}
+		east.run(host.Options{})
+		west.run(host.Options{})
 
 		for range 100 {
 			time.Sleep(100 * time.Millisecond)
@@ -212,16 +201,16 @@ func TestSlowHostLeavesItsWorkToAHealthyOne(t *testing.T) {
 		west.run(host.Options{})
 
 		backend := newRemoteBackend(west, 100, 0)
-		var slow host.Monitor
-		startRun(t, west.openOn(backend, store.Options{Host: "host-2"}), west, &host.Options{Monitor: &slow})
+		slow := west.openOn(backend, store.Options{Host: "host-2"})
+		slow.runWith(west, nil)
 		time.Sleep(10 * time.Second)
 		backend.oneWay.Store(int64(800 * time.Millisecond))
 		time.Sleep(time.Minute)
 
 		for range 120 {
 			time.Sleep(time.Second)
-			if now, _ := fetches.read(); now != len(topics) || slow.Status().Err() == nil {
-				t.Fatalf("%d topics are fetched, and the slow host has the error %v", now, slow.Status().Err())
+			if now, _ := fetches.read(); now != len(topics) || slow.monitor.Status().Err() == nil {
+				t.Fatalf("%d topics are fetched, and the slow host has the error %v", now, slow.monitor.Status().Err())
 			}
 		}
 		west.alter(link.Failover, topics...)
@@ -251,7 +240,7 @@ func TestChangedGetsEveryReportOfRun(t *testing.T) {
 						drained.Add(1)
 					}
 				}
-				startRun(t, west.openOn(newRemoteBackend(west, 100, c.oneWay), store.Options{Host: "host-1", MaxBatch: c.maxBatch, Changed: changed}), west, nil)
+				west.openOn(newRemoteBackend(west, 100, c.oneWay), store.Options{Host: "host-1", MaxBatch: c.maxBatch, Changed: changed}).runWith(west, nil)
 				time.Sleep(10 * time.Second)
 
 				west.alter(link.Failover, topics...)
@@ -282,7 +271,7 @@ func TestChangedGetsTheCommitOfACallThatEnds(t *testing.T) {
 				_, west := newSites(t)
 				west.createMirrors("dr", "t")
 				changes := 0
-				cluster := west.openOn(west.backend, store.Options{Host: "host-1", Changed: func(context.Context, store.WatchEvent) { changes++ }})
+				cluster := west.openOn(west.backend, store.Options{Host: "host-1", Changed: func(context.Context, store.WatchEvent) { changes++ }}).cluster
 
 				ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 				defer cancel()
@@ -295,7 +284,7 @@ func TestChangedGetsTheCommitOfACallThatEnds(t *testing.T) {
 					return newRemoteBackend(west, 1, c.oneWay).Commit(sending, txn)
 				})
 
-				_, err := cluster.AlterMirror(ctx, "dr", "t", link.Pause, nil)
+				_, err := cluster.AlterMirror(asAdmin(ctx), "dr", "t", link.Pause, nil)
 				if (err == nil) != c.answered || (changes == 1) != c.answered {
 					t.Errorf("the error is %v, and Changed was called %d times", err, changes)
 				}

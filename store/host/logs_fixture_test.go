@@ -26,12 +26,11 @@ import (
 // logServer is a server with the topic t, whose partitions are logs as Kafka has them.
 type logServer struct {
 	fakeplane.Plane
+	*process
 	t       *testing.T
 	id      string
 	other   *logServer
 	backend kv.Backend
-	cluster *store.Cluster
-	monitor host.Monitor
 	opts    host.Options
 	stop    func() error
 	peer    atomic.Pointer[store.Peer] // replaces the other cluster for Dial
@@ -42,6 +41,8 @@ type logServer struct {
 	tombstones time.Duration
 	// noStarts makes it a server that fills only the oldest fields of TopicInfo.
 	noStarts bool
+	// noEpochs omits the leader epochs.
+	noEpochs bool
 	// distort changes what a Fetch of the other cluster sees, and returns its error.
 	distort func(*store.TopicInfo) error
 	// batch is the greatest number of records that a call copies to a partition, if it is not 0.
@@ -54,8 +55,9 @@ type logServer struct {
 	said   bytes.Buffer
 }
 
+// newLogServer returns a server without a cluster; see [logServer.open] and [newHosted].
 func newLogServer(t *testing.T, id string, other *logServer) *logServer {
-	s := &logServer{t: t, id: id, other: other, backend: memstore.New(nil)}
+	s := &logServer{process: &process{}, t: t, id: id, other: other, backend: memstore.New(nil)}
 	s.Plane = fakeplane.Plane{
 		Logs:    &fakeplane.Logs{Describe: s.describe},
 		Connect: func(context.Context, *host.Job) (*fakeplane.Logs, error) { return s.other.Logs, nil },
@@ -77,10 +79,8 @@ func newLogPair(t *testing.T) (east, west *logServer) {
 func newLogServers(t *testing.T, prepare func(east, west *logServer), configs ...string) (east, west *logServer) {
 	east, west = newLogPair(t)
 	for _, s := range []*logServer{east, west} {
-		s.opts = host.Options{Monitor: &s.monitor, Logger: slog.New(slog.NewTextHandler(s, nil)), PrefixOfSource: s.prefixOfSource}
-		var err error
-		s.cluster, err = store.New(s.id, s.backend, &store.Options{Host: "h", Dialer: s, Topics: s, Lags: &s.monitor})
-		s.must(err)
+		s.opts = host.Options{Logger: slog.New(slog.NewTextHandler(s, nil)), PrefixOfSource: s.prefixOfSource}
+		s.open(s.backend, store.Options{})
 	}
 	if prepare != nil {
 		prepare(east, west)
@@ -88,14 +88,26 @@ func newLogServers(t *testing.T, prepare func(east, west *logServer), configs ..
 
 	for _, s := range []*logServer{east, west} {
 		r := link.NewCreateRequest(append([]string{"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092"}, configs...)...)
-		_, err := s.cluster.CreateLink(t.Context(), "dr", r, nil)
+		_, err := s.cluster.CreateLink(asAdmin(t.Context()), "dr", r, nil)
 		s.must(err)
 		s.run()
 	}
 	return east, west
 }
 
-func (s *logServer) run() { s.stop = startRun(s.t, s.cluster, s, &s.opts) }
+// open gives the server its process. Call it before the other server runs.
+func (s *logServer) open(backend kv.Backend, opts store.Options) {
+	opts.Host, opts.Dialer, opts.Topics = "h", s, s
+	s.process = newProcess(s.t, hostNew, s.id, backend, opts)
+}
+
+// dropComparison takes PrefixOfSource from the next run, which only the function Run allows.
+func (s *logServer) dropComparison() {
+	s.entry = deprecatedRun
+	s.opts.PrefixOfSource = nil
+}
+
+func (s *logServer) run() { s.stop = s.runWith(s, &s.opts) }
 
 func (s *logServer) must(err error) {
 	s.t.Helper()
@@ -141,7 +153,7 @@ func (s *logServer) Dial(context.Context, store.Link) (store.Peer, error) {
 	if peer := s.peer.Load(); peer != nil {
 		return *peer, nil
 	}
-	return s.other.cluster, nil
+	return s.other.serving(), nil
 }
 
 // Topic describes t, whatever the name is.
@@ -158,6 +170,9 @@ func (s *logServer) describe(t *fakeplane.Topic, info *store.TopicInfo) {
 	}
 
 	info.Compacted, info.TombstoneRetention = s.tombstones > 0, s.tombstones
+	if s.noEpochs {
+		return
+	}
 	for _, p := range t.Partitions {
 		last := store.EpochEnd{Epoch: -1}
 		if n := len(p.Records); n > 0 {
@@ -235,7 +250,7 @@ func (s *logServer) prefixOfSource(_ context.Context, job *host.Job) (bool, erro
 
 func (s *logServer) createMirror(configs ...link.Config) {
 	s.t.Helper()
-	_, err := s.cluster.CreateMirror(s.t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t", Configs: configs}, nil)
+	_, err := s.cluster.CreateMirror(asAdmin(s.t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "t", Configs: configs}, nil)
 	s.must(err)
 	settle()
 }
@@ -243,7 +258,7 @@ func (s *logServer) createMirror(configs ...link.Config) {
 // alter requests a verb, and waits a minute.
 func (s *logServer) alter(verb link.Verb) {
 	s.t.Helper()
-	_, err := s.cluster.AlterMirror(s.t.Context(), "dr", "t", verb, nil)
+	_, err := s.cluster.AlterMirror(asAdmin(s.t.Context()), "dr", "t", verb, nil)
 	s.must(err)
 	time.Sleep(time.Minute)
 }
@@ -251,7 +266,7 @@ func (s *logServer) alter(verb link.Verb) {
 // shown returns the mirror topic as the API shows it.
 func (s *logServer) shown() (d link.MirrorData) {
 	s.t.Helper()
-	reply := s.cluster.Do(s.t.Context(), store.Call{
+	reply := s.cluster.Do(asAdmin(s.t.Context()), store.Call{
 		Operation: link.OpGetMirror, Link: "dr", Topic: "t", Query: url.Values{"include_state_transition_errors": {"true"}},
 	})
 	s.must(reply.Err)

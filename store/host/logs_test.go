@@ -33,7 +33,13 @@ func mirroredLogs(t *testing.T, prepare func(east, west *logServer)) (east, west
 	return east, west
 }
 
-func withoutStarts(east, west *logServer) { east.noStarts, west.noStarts = true, true }
+// withoutStarts makes servers that only the function Run accepts.
+func withoutStarts(east, west *logServer) {
+	east.entry, west.entry = deprecatedRun, deprecatedRun
+	east.noStarts, west.noStarts = true, true
+}
+
+func omitEpochs(east, west *logServer) { east.noEpochs, west.noEpochs = true, true }
 
 func compactedFor(d time.Duration) func(east, west *logServer) {
 	return func(east, west *logServer) { east.tombstones, west.tombstones = d, d }
@@ -314,7 +320,7 @@ func TestARestoreCopiesAgainWhatIsUnsafeToCut(t *testing.T) {
 			east.produce(0, "a=given up", "b=given up")
 			east.with(func() { c.change(east.log(0)) })
 
-			announced, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+			announced, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 			east.must(err)
 			if got := announced.Truncated[0]; got.OffsetTruncatedTo != c.truncated.OffsetTruncatedTo || got.MessagesTruncated != c.truncated.MessagesTruncated {
 				t.Errorf("validate_only announces %+v, want %+v", got, c.truncated)
@@ -362,7 +368,7 @@ func TestAVerbWaitsUntilTheLogIsDrained(t *testing.T) {
 		prepare      func(east, west *logServer)
 		block        func(source *fakeplane.Partition, west *logServer, blocked bool)
 	}{
-		{"a short Drain", "INTERNAL_ERROR The mirror topic stays", withoutStarts, func(_ *fakeplane.Partition, west *logServer, blocked bool) {
+		{"a short Drain", "INTERNAL_ERROR The mirror topic stays", omitEpochs, func(_ *fakeplane.Partition, west *logServer, blocked bool) {
 			west.with(func() { west.batch = map[bool]int{true: -1}[blocked] })
 		}},
 		{"an open transaction", "a transaction is open in partition 0 of the source topic, from offset 3", nil, func(l *fakeplane.Partition, _ *logServer, blocked bool) {
@@ -393,7 +399,7 @@ func TestAReversalNoticesThatTheSourceHasGrown(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		late := []string{"d=late"}
 		east, west := mirroredLogs(t, func(east, west *logServer) {
-			withoutStarts(east, west)
+			omitEpochs(east, west)
 			west.hook = func(_ context.Context, job *host.Job) error {
 				if job.Duty.Kind == fsm.Drain {
 					east.produce(0, late...)
@@ -411,12 +417,12 @@ func TestAReversalNoticesThatTheSourceHasGrown(t *testing.T) {
 
 func TestOnlyAMismatchThatLastsFailsATopic(t *testing.T) {
 	for want, distort := range map[link.MirrorError]func(*store.TopicInfo){
-		link.MirrorSourcePartitionsDecreased: func(s *store.TopicInfo) { s.Partitions, s.EndOffsets = 1, s.EndOffsets[:1] },
+		link.MirrorSourcePartitionsDecreased: func(s *store.TopicInfo) { *s = withID(s.ID, logTo(s.EndOffsets[0])) },
 		link.MirrorUnexpectedTruncation:      func(s *store.TopicInfo) { s.EndOffsets[0]-- },
 		link.MirrorSourceTopicIDChanged:      func(s *store.TopicInfo) { s.ID = "earlier" },
 	} {
 		bubbleRun(t, string(want), func(t *testing.T) {
-			east, west := mirroredLogs(t, withoutStarts)
+			east, west := mirroredLogs(t, omitEpochs)
 			answerWrongly := func(d time.Duration) {
 				east.with(func() {
 					east.distort = func(s *store.TopicInfo) error {
@@ -446,9 +452,9 @@ func TestALogThatWasShorterIsComparedAgain(t *testing.T) {
 	for name, compares := range map[string]bool{"by its records": true, "or fails soon": false} {
 		bubbleRun(t, name, func(t *testing.T) {
 			east, west := mirroredLogs(t, func(east, west *logServer) {
-				withoutStarts(east, west)
+				omitEpochs(east, west)
 				if !compares {
-					west.opts.PrefixOfSource = nil
+					west.dropComparison()
 				}
 			})
 			east.with(func() { east.log(0).Cut(1) })
@@ -522,7 +528,7 @@ func TestAFetchThatFailsShowsItsReasonAndNoLags(t *testing.T) {
 	} {
 		for name, endless := range map[string]bool{"returns": false, "endless": true} {
 			bubbleRun(t, reason[:14]+"/"+name, func(t *testing.T) {
-				east, west := mirroredLogs(t, withoutStarts)
+				east, west := mirroredLogs(t, omitEpochs)
 				east.with(func() { east.distort = func(*store.TopicInfo) error { return err } })
 				east.produce(0, "d=1")
 				settle()
@@ -581,7 +587,7 @@ func TestALagIsTrueOrAbsent(t *testing.T) {
 		west.wantLags(nil)
 	})
 	bubbleRun(t, "a Fetch that copies nothing", func(t *testing.T) {
-		east, west := mirroredLogs(t, withoutStarts)
+		east, west := mirroredLogs(t, omitEpochs)
 		west.with(func() { west.batch = -1 })
 		east.produce(0, "d=1", "e=1")
 		settle()
@@ -660,9 +666,8 @@ func TestAServerIsWarnedOnceOfWhatItLeavesOut(t *testing.T) {
 		"":                           nil,
 		"set TopicInfo.StartOffsets": withoutStarts,
 		"set store.Options.Topics": func(_, west *logServer) {
-			var err error
-			west.cluster, err = store.New("west", west.backend, &store.Options{Host: "h", Dialer: west})
-			west.must(err)
+			west.entry = deprecatedRun
+			west.settings.Topics = nil
 		},
 	} {
 		bubbleRun(t, want, func(t *testing.T) {
@@ -688,7 +693,7 @@ func TestTheFirstExportOfAnIncompleteTopicKeepsItsMeaning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	west := &logServer{t: t, cluster: cluster}
+	west := &logServer{t: t, process: &process{cluster: cluster}}
 	west.must(cluster.Import(t.Context(), bytes.NewReader(export)))
 	if !strings.Contains(log.String(), "show no loss that was found after the export") {
 		t.Errorf("the import logs %q", &log)

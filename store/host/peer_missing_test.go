@@ -35,11 +35,11 @@ func TestAMissingFieldReachesTheOtherCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := west.CreateLink(t.Context(), "dr", link.NewCreateRequest("bootstrap.servers", "east:9092"), nil); err != nil {
+	if _, err := west.CreateLink(asAdmin(t.Context()), "dr", link.NewCreateRequest("bootstrap.servers", "east:9092"), nil); err != nil {
 		t.Fatal(err)
 	}
 
-	_, err = west.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+	_, err = west.CreateMirror(asAdmin(t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
 	message := store.APIError(err, link.Edition{}).Body.Message
 	if !errors.Is(err, store.ErrRemoteInvalid) || !strings.Contains(message, "must set TopicInfo.StartOffsets") {
 		t.Errorf("the error is %v, and the API answers %q", err, message)

@@ -282,7 +282,7 @@ func FuzzServePeer(f *testing.F) {
 	east.other = west
 	r := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "west:9092")
 	r.ClusterLinkID = peerLinkID.String()
-	_, err := east.cluster.CreateLink(f.Context(), "dr", r, nil)
+	_, err := east.cluster.CreateLink(asAdmin(f.Context()), "dr", r, nil)
 	east.must(err)
 
 	f.Fuzz(func(t *testing.T, request []byte) {

@@ -27,7 +27,7 @@ func renamedPeer(c *store.Cluster, id string) store.Peer {
 func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
 	alter := func(verb link.Verb) func(*logServer) error {
 		return func(s *logServer) error {
-			_, err := s.cluster.AlterMirror(s.t.Context(), "dr", "t", verb, &store.WriteOptions{ValidateOnly: true})
+			_, err := s.cluster.AlterMirror(asAdmin(s.t.Context()), "dr", "t", verb, &store.WriteOptions{ValidateOnly: true})
 			return err
 		}
 	}
@@ -40,7 +40,7 @@ func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
 			_, west := newLogServers(t, nil)
 			return west
 		}, func(s *logServer) error {
-			_, err := s.cluster.CreateMirror(s.t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
+			_, err := s.cluster.CreateMirror(asAdmin(s.t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "t"}, nil)
 			return err
 		}},
 		{"reverse", func(t *testing.T) *logServer {
@@ -86,7 +86,7 @@ func TestNoTopicFailsOnTheWordOfAnotherCluster(t *testing.T) {
 	for name, distort := range map[string]func(*store.TopicInfo){
 		"another id":       func(t *store.TopicInfo) { t.ID = "of-north" },
 		"a shorter log":    func(t *store.TopicInfo) { t.EndOffsets[0], t.StableOffsets[0], t.Epochs[0].End = 1, 1, 1 },
-		"fewer partitions": func(t *store.TopicInfo) { *t = store.TopicInfo{Exists: true, ID: t.ID, Partitions: 1} },
+		"fewer partitions": func(t *store.TopicInfo) { *t = withID(t.ID, logTo(3)) },
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
@@ -128,7 +128,7 @@ func TestACopyOfTheOtherClusterIsNotFenced(t *testing.T) {
 		west.peer.Store(new(store.Peer(north)))
 		west.alter(link.ReverseAndStart)
 		time.Sleep(30 * time.Second)
-		if m, err := north.GetMirror(t.Context(), "dr", "t"); !errors.Is(err, store.ErrMirrorNotFound) {
+		if m, err := north.GetMirror(asAdmin(t.Context()), "dr", "t"); !errors.Is(err, store.ErrMirrorNotFound) {
 			t.Errorf("the topic of the copy is %s, %v", m.Status, err)
 		}
 
@@ -153,7 +153,7 @@ func TestALinkWithoutARemoteIDRejectsItsOwnCluster(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := newLogServers(t, nil)
 		request := link.NewCreateRequest("bootstrap.servers", "east:9092")
-		_, err := west.cluster.CreateLink(t.Context(), "unchecked", request, &store.CreateLinkOptions{SkipRemote: true})
+		_, err := west.cluster.CreateLink(asAdmin(t.Context()), "unchecked", request, &store.CreateLinkOptions{SkipRemote: true})
 		west.must(err)
 
 		west.peer.Store(new(store.Peer(west.cluster)))

@@ -68,7 +68,7 @@ func TestALostAnswerEndsNoReversalWhoseFenceWasReleased(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
 			release := west.hold(fsm.Drain, store.ErrNotYet)
 			west.alter(link.ReverseAndStart)
-			east.must(east.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+			east.must(east.cluster.DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 
 			var questions atomic.Int32
 			peer := &fake.Peer{Peer: east.cluster, BeforeTopic: func(context.Context, string) error {
@@ -109,7 +109,7 @@ func TestANewHostWaitsBeforeItFences(t *testing.T) {
 		west.mirror("a")
 		east.run()
 		west.run()
-		_, err := west.cluster.AlterMirror(t.Context(), "dr", "a", link.ReverseAndStart, nil)
+		_, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "a", link.ReverseAndStart, nil)
 		west.must(err)
 
 		const step = 10 * time.Millisecond
@@ -140,7 +140,7 @@ func TestTheIDOfASourceIsLearntLater(t *testing.T) {
 		west.alter(link.Failover)
 
 		east.with(func() { east.id = "replaced" })
-		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+		if _, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 			t.Error("a topic that was never mirrored can be truncated")
 		}
 	})
@@ -158,7 +158,7 @@ func TestTheStatusCountsTasksInError(t *testing.T) {
 			t.Errorf("%d tasks are in error", n)
 		}
 
-		east.must(east.cluster.DeleteLink(t.Context(), "dr", nil))
+		east.must(east.cluster.DeleteLink(asAdmin(t.Context()), "dr", nil))
 		time.Sleep(2 * time.Minute)
 		if n := west.monitor.Status().TasksInError; n != 2 {
 			t.Errorf("without the other half, %d tasks are in error, want those of offsets and configs", n)

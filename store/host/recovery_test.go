@@ -59,10 +59,8 @@ func TestProcessWithoutWatchesShowsItAndMakesRoom(t *testing.T) {
 
 		backend := faultkv.New(west.backend)
 		backend.ReplaceWatch(deafWatch)
-		deaf, err := store.New("west", backend, &store.Options{Host: "host-2", Dialer: west})
-		west.must(err)
-		var monitor host.Monitor
-		startRun(t, deaf, west, &host.Options{Monitor: &monitor})
+		deaf := west.openOn(backend, store.Options{Host: "host-2"})
+		deaf.runWith(west, nil)
 		time.Sleep(10 * time.Second)
 
 		west.on(fsm.StopLocally, func(ctx context.Context, _ *host.Job) error {
@@ -75,7 +73,7 @@ func TestProcessWithoutWatchesShowsItAndMakesRoom(t *testing.T) {
 		west.alter(link.Failover, topics...)
 		for range 90 {
 			time.Sleep(time.Second)
-			if f := monitor.Status().Failures; len(f) != 1 || f[0].What != "work" {
+			if f := deaf.monitor.Status().Failures; len(f) != 1 || f[0].What != "work" {
 				t.Errorf("the failures are %+v", f)
 				break
 			}

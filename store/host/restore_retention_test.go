@@ -46,7 +46,7 @@ func TestRetentionOfALogReachesTheCountOfARestore(t *testing.T) {
 				settle()
 				west.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(1) })
 
-				result, err := east.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+				result, err := east.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 				if err != nil || len(result.Truncated) != 1 || result.Truncated[0].MessagesTruncated != c.want {
 					t.Errorf("the dry run counts %+v, %v; want %d", result.Truncated, err, c.want)
 				}
@@ -90,7 +90,7 @@ func TestTheCountHasAllRecordsThatCannotBeCompared(t *testing.T) {
 				east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(c.eastStart) })
 				west.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(c.westStart) })
 
-				result, err := east.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+				result, err := east.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 				if err != nil || len(result.Truncated) != 1 || result.Truncated[0].MessagesTruncated != c.want {
 					t.Errorf("the dry run counts %+v, %v; want %d", result.Truncated, err, c.want)
 				}
@@ -108,7 +108,7 @@ func TestACopierShowsThatATopicIsWrittenAgain(t *testing.T) {
 		settle()
 
 		for _, want := range []bool{false, true} {
-			_, err := east.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
+			_, err := east.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, &store.WriteOptions{ValidateOnly: true})
 			if errors.Is(err, &fsm.TransitionError{Code: "written-again"}) != want {
 				t.Errorf("with a new record: %v; the dry run has the error %v", want, err)
 			}

@@ -28,7 +28,7 @@ func failedOverAtThree(t *testing.T, compares bool) (east, west *logServer) {
 	east, west = newLogServers(t, nil)
 	if compares {
 		east.must(east.stop())
-		east.stop = startRun(t, east.cluster, comparingServer{DataPlane: east, server: east}, &east.opts)
+		east.stop = east.runWith(comparingServer{DataPlane: east, server: east}, &east.opts)
 	}
 	east.produce(1, "a=1", "b=1", "c=1")
 	west.createMirror()
@@ -60,7 +60,7 @@ func TestRestoreOfDivergedLogWaitsUncut(t *testing.T) {
 				east.alter(link.Failover)
 				east.wantShown(link.MirrorStopped, "")
 				east.wantLog(1, 0, 4, "a=1", "x=1", "y=1", "z=1")
-				if _, err := west.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil); err == nil {
+				if _, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
 					t.Error("west can be restored from the withdrawn restore")
 				}
 			})
@@ -106,7 +106,7 @@ func TestUnreadableLogIsNoDivergence(t *testing.T) {
 		east.alter(link.TruncateAndRestore)
 		east.wantShown(link.MirrorPendingSetupForRestore, "INTERNAL_ERROR")
 		east.wantLog(1, 0, 4, "a=1", "b=1", "c=1", "x=1")
-		if _, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.Failover, nil); err == nil {
+		if _, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.Failover, nil); err == nil {
 			t.Error("a failover is accepted")
 		}
 
@@ -120,7 +120,7 @@ func TestRestoreFromALogThatHasLostRecordsIsRejected(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := failedOverAtThree(t, false)
 		west.diverge()
-		_, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil)
+		_, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil)
 		if !errors.Is(err, store.ErrInvalidRequest) || !strings.Contains(err.Error(), "has lost the offsets 1 to 2") {
 			t.Error(err)
 		}

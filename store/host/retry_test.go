@@ -114,6 +114,7 @@ func TestPanicIsLoggedWithItsStack(t *testing.T) {
 func TestFetchThatRunsAgainCountsAsRepaired(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := newSites(t)
+		west.skipsChecks = true // after a good check, a short failure would be no alarm
 		west.on(fsm.Fetch, returning(errDisk))
 		west.createMirrors("dr", "t")
 		west.run(host.Options{})
@@ -212,7 +213,7 @@ func TestInvalidResultIsAskedForAgain(t *testing.T) {
 		_, west := newSites(t)
 		west.createMirrors("dr", "t")
 		west.alter(link.Failover, "t")
-		startRun(t, west.cluster, &wrongOffsets{DataPlane: west}, nil)
+		west.runWith(&wrongOffsets{DataPlane: west}, nil)
 		settle()
 		west.wantStatus(link.MirrorStopped, "t")
 	})
@@ -224,8 +225,9 @@ func TestRunOutlastsAnOutageOfTheStore(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				_, west := newSites(t)
 				west.createMirrors("dr", "t")
+				run := west.openFor(west, host.Options{}) // New needs the store
 				setDown(west.backend, fromTheStart)
-				west.run(host.Options{})
+				runInBackground(t, run)
 				settle()
 				setDown(west.backend, true)
 				time.Sleep(2 * time.Minute)

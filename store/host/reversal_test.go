@@ -26,7 +26,7 @@ func TestReversalWaitsForADeletedHalfAndFencesAgain(t *testing.T) {
 				west.alter(link.ReverseAndStart, "t")
 				settle()
 
-				east.must(east.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+				east.must(east.cluster.DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 				time.Sleep(70 * time.Second)
 				west.wantStatus(link.MirrorPendingSynchronize, "t") // producers write to the source again
 				if err := west.monitor.Status().Err(); !errors.Is(err, store.ErrNotYet) || !strings.Contains(err.Error(), "REMOTE_LINK_NOT_FOUND_ERROR") {

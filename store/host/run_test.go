@@ -18,7 +18,11 @@ import (
 
 // mirroring returns two running clusters; west mirrors the topic t, and has fetched it.
 func mirroring(t *testing.T, opts host.Options, configs ...string) (east, west *site) {
-	east, west = newSites(t, configs...)
+	return mirroringOn(t, hostNew, opts, configs...)
+}
+
+func mirroringOn(t *testing.T, e entry, opts host.Options, configs ...string) (east, west *site) {
+	east, west = newSitesOn(t, e, configs...)
 	west.createMirrors("dr", "t")
 	east.run(opts)
 	west.run(opts)
@@ -41,9 +45,9 @@ func TestVerbsCallTheDataPlaneAndEnd(t *testing.T) {
 		{link.ReverseAndStart, []string{"synchronize t", "drain t"}, []string{"fence t"}, link.MirrorStopped, []int64{7, 8}, link.MirrorActive},
 		{link.ReverseAndPause, []string{"synchronize t", "drain t"}, []string{"fence t"}, link.MirrorStopped, []int64{7, 8}, link.MirrorPaused},
 	} {
-		t.Run(string(c.verb), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
-				east, west := mirroring(t, host.Options{})
+		for name, e := range bothEntries {
+			bubbleRun(t, string(c.verb)+"/"+name, func(t *testing.T) {
+				east, west := mirroringOn(t, e, host.Options{})
 				west.alter(c.verb, "t")
 				settle()
 
@@ -64,38 +68,56 @@ func TestVerbsCallTheDataPlaneAndEnd(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+func TestResumeFetchesAgain(t *testing.T) {
+	for name, e := range bothEntries {
+		bubbleRun(t, name, func(t *testing.T) {
+			_, west := mirroringOn(t, e, host.Options{})
+			west.alter(link.Pause, "t")
+			settle()
+			west.alter(link.Resume, "t")
+			settle()
+
+			west.wantStatus(link.MirrorActive, "t")
+			west.wantCalls("fetch t")
 		})
 	}
 }
 
 func TestRestoreWaitsForGroupsAndTruncates(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		var active atomic.Bool
-		active.Store(true)
-		east, west := mirroring(t, host.Options{GroupActive: func(context.Context, *host.Job) (bool, error) { return active.Load(), nil }})
-		east.on(fsm.Truncate, func(_ context.Context, job *host.Job) error {
-			if !slices.Equal(job.Duty.Offsets, []int64{3, 4}) {
-				t.Errorf("Truncate got the offsets %v, want those of Stop", job.Duty.Offsets)
+	for name, e := range bothEntries {
+		bubbleRun(t, name, func(t *testing.T) {
+			var active atomic.Bool
+			active.Store(true)
+			east, west := mirroringOn(t, e, host.Options{GroupActive: func(context.Context, *host.Job) (bool, error) { return active.Load(), nil }})
+			east.TruncatedID = "truncated-id"
+			east.on(fsm.Truncate, func(_ context.Context, job *host.Job) error {
+				if !slices.Equal(job.Duty.Offsets, []int64{3, 4}) {
+					t.Errorf("Truncate got the offsets %v, want those of Stop", job.Duty.Offsets)
+				}
+				return nil
+			})
+			west.alter(link.Failover, "t")
+			settle()
+
+			east.alter(link.TruncateAndRestore, "t")
+			settle()
+			east.wantCalls("fence t")
+			if got := east.mirror("t").State.Transition; got != link.TaskConsumerGroupInUse {
+				t.Errorf("the reason is %q", got)
 			}
-			return nil
+
+			active.Store(false)
+			settle()
+			east.wantCalls("truncate t", "fetch t")
+			if m := east.mirror("t"); m.Status != link.MirrorActive || m.TopicID != "truncated-id" {
+				t.Errorf("the topic is %s with the id %q", m.Status, m.TopicID)
+			}
 		})
-		west.alter(link.Failover, "t")
-		settle()
-
-		east.alter(link.TruncateAndRestore, "t")
-		settle()
-		east.wantCalls("fence t")
-		if got := east.mirror("t").State.Transition; got != link.TaskConsumerGroupInUse {
-			t.Errorf("the reason is %q", got)
-		}
-
-		active.Store(false)
-		settle()
-		east.wantCalls("truncate t", "fetch t")
-		if m := east.mirror("t"); m.Status != link.MirrorActive || m.TopicID != "truncated-id" {
-			t.Errorf("the topic is %s with the id %q", m.Status, m.TopicID)
-		}
-	})
+	}
 }
 
 func TestOldWorkReturnsBeforeNewWorkBegins(t *testing.T) {
@@ -154,7 +176,7 @@ func TestRunReturnsAfterItsCalls(t *testing.T) {
 func TestRunEndsIfAnotherProcessHasItsName(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := mirroring(t, host.Options{})
-		startRun(t, west.open("host-1"), west, nil)
+		west.open("host-1").runWith(west, nil)
 		time.Sleep(10 * time.Second)
 
 		if status := west.monitor.Status(); status.Running || !errors.Is(status.Err(), kv.ErrConflict) {
@@ -168,14 +190,14 @@ func TestRunEndsIfAnotherProcessHasItsName(t *testing.T) {
 
 func TestRunRejectsWrongArguments(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		_, west := mirroring(t, host.Options{})
+		_, west := mirroringOn(t, deprecatedRun, host.Options{})
 		for name, err := range map[string]error{
 			"no cluster":           host.Run(t.Context(), nil, west, nil),
 			"no data plane":        host.Run(t.Context(), west.cluster, nil, nil),
-			"no name of the host":  host.Run(t.Context(), west.open(""), west, nil),
+			"no name of the host":  host.Run(t.Context(), west.open("").cluster, west, nil),
 			"negative concurrency": host.Run(t.Context(), west.cluster, west, &host.Options{Concurrency: -1}),
 			"negative timeout":     host.Run(t.Context(), west.cluster, west, &host.Options{Timeout: -1}),
-			"a monitor in use":     host.Run(t.Context(), west.cluster, west, &host.Options{Monitor: &west.monitor}),
+			"a monitor in use":     host.Run(t.Context(), west.cluster, west, &host.Options{Monitor: west.monitor}),
 		} {
 			if !errors.Is(err, store.ErrInvalidRequest) {
 				t.Errorf("%s: the error is %v", name, err)

@@ -183,7 +183,7 @@ func TestTheLogHasAVerbThatIsGivenUp(t *testing.T) {
 		west.wantInfo("a verb is accepted")
 		west.alter(link.Failover, "t")
 		west.wantInfo(`a verb is given up" cluster=west link=dr topic=t verb=promote`, "a verb is accepted", "a verb has ended")
-		west.must(west.host.Cluster().DeleteLink(t.Context(), "dr", nil))
+		west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
 		west.wantInfo("a link is deleted")
 	})
 }
@@ -242,7 +242,7 @@ func TestTheLogHasTheEndOfAnOutage(t *testing.T) {
 		"of the store's commits": {
 			begin: func(s *logging) {
 				s.faults.Fail(faultkv.Commit, errBackendDown)
-				if _, err := s.host.Cluster().AlterMirror(s.t.Context(), "dr", "t", link.Failover, nil); err == nil {
+				if _, err := s.host.Cluster().AlterMirror(asAdmin(s.t.Context()), "dr", "t", link.Failover, nil); err == nil {
 					s.t.Error("a failover is accepted")
 				}
 			},

@@ -49,19 +49,19 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, nil)
 				west.restartWith(keys)
-				west.must(west.host.Cluster().DeleteLink(t.Context(), "dr", nil))
+				west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
 				west.createLink("dr", login...)
 				west.createLink("open")
 				wantLink := func(name, phrase string) {
 					t.Helper()
-					if reply := west.host.Cluster().Do(t.Context(), store.Call{Operation: link.OpGetLink, Link: name}); !bytes.Contains(reply.Body, []byte(phrase)) {
+					if reply := west.host.Cluster().Do(asAdmin(t.Context()), store.Call{Operation: link.OpGetLink, Link: name}); !bytes.Contains(reply.Body, []byte(phrase)) {
 						t.Errorf("%s lacks %q", reply.Body, phrase)
 					}
 				}
 				for _, topic := range []string{"orders", "kept"} {
 					east.produce(topic, 0, "a")
 					request := &link.CreateMirrorRequest{SourceTopicName: topic, Configs: []link.Config{link.NewConfig("vendor.token", "sealed")}}
-					_, err := west.host.Cluster().CreateMirror(t.Context(), "dr", request, nil)
+					_, err := west.host.Cluster().CreateMirror(asAdmin(t.Context()), "dr", request, nil)
 					west.must(err)
 					west.awaitEnd(topic, 0, 1, 5*time.Second)
 				}
@@ -78,7 +78,7 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 				wantLink("dr", `"link_state":"UNAVAILABLE"`)
 				wantLink("open", `"link_error":"NO_ERROR"`)
 				another := link.NewCreateRequest(append([]string{"bootstrap.servers", "east:9092"}, login...)...)
-				if _, err := west.host.Cluster().CreateLink(t.Context(), "another", another, nil); !errors.Is(err, store.ErrSealed) {
+				if _, err := west.host.Cluster().CreateLink(asAdmin(t.Context()), "another", another, nil); !errors.Is(err, store.ErrSealed) {
 					t.Errorf("a new secret gets the error %v", err)
 				}
 

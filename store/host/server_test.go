@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -81,13 +80,14 @@ func newHosted(t *testing.T, prepare func(east, west *hosted), configs ...string
 
 	for _, s := range []*hosted{east, west} {
 		var err error
-		s.host, err = host.New(s.id, "h", memstore.New(nil), s, &store.Options{Logger: slog.New(slog.NewTextHandler(s, nil))})
+		s.host, err = host.New(s.id, "h", memstore.New(nil), s, &store.Options{Authorizer: strictAuthorizer{t}, Logger: slog.New(slog.NewTextHandler(s, nil))})
 		s.must(err)
-		s.cluster = s.host.Cluster()
+		s.cluster, s.monitor = s.host.Cluster(), s.host.Monitor()
+		s.current.Store(s.cluster)
 	}
 	for _, s := range []*hosted{east, west} {
 		r := link.NewCreateRequest(append([]string{"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092"}, configs...)...)
-		_, err := s.cluster.CreateLink(t.Context(), "dr", r, nil)
+		_, err := s.cluster.CreateLink(asAdmin(t.Context()), "dr", r, nil)
 		s.must(err)
 		s.run()
 	}
@@ -95,16 +95,7 @@ func newHosted(t *testing.T, prepare func(east, west *hosted), configs ...string
 }
 
 func (s *hosted) run() {
-	ctx, cancel := context.WithCancel(s.t.Context())
-	result := make(chan error, 1)
-	go func() { result <- s.host.Run(ctx, nil) }()
-
-	stop := sync.OnceValue(func() error {
-		cancel()
-		return <-result
-	})
-	s.stop = stop
-	s.t.Cleanup(func() { stop() })
+	s.stop = runInBackground(s.t, func(ctx context.Context) error { return s.host.Run(ctx, nil) })
 }
 
 // wantStatus checks the status of the mirror topic, and that its reason contains a text.
@@ -217,7 +208,7 @@ func TestAHostRejectsAnIncompleteDescription(t *testing.T) {
 					return info
 				}
 			})
-			l, err := east.cluster.GetLink(t.Context(), "dr")
+			l, err := east.cluster.GetLink(asAdmin(t.Context()), "dr")
 			east.must(err)
 			if _, err := east.cluster.PeerTopic(t.Context(), l.ID, "t"); !errors.Is(err, kv.ErrMisuse) || !strings.Contains(err.Error(), c.reason) {
 				t.Errorf("the other cluster gets the error %v", err)
@@ -437,14 +428,14 @@ func TestAHostKeepsTheLagsAndTheCollisionFinderOfItsServer(t *testing.T) {
 		west.cluster = h.Cluster()
 		r := link.NewCreateRequest("bootstrap.servers", "east:9092")
 		r.SourceClusterID = "east"
-		_, err = west.cluster.CreateLink(t.Context(), "dr", r, nil)
+		_, err = west.cluster.CreateLink(asAdmin(t.Context()), "dr", r, nil)
 		west.must(err)
 
 		west.createMirror()
 		if lags := west.shown().MirrorLags; len(lags) != 1 || lags[0].Lag != 77 {
 			t.Errorf("the lags are %+v", lags)
 		}
-		_, err = west.cluster.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "a_b"}, nil)
+		_, err = west.cluster.CreateMirror(asAdmin(t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "a_b"}, nil)
 		if !errors.Is(err, store.ErrTopicExists) {
 			t.Errorf("the creation of a colliding topic returns %v", err)
 		}

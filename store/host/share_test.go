@@ -129,11 +129,11 @@ func TestHandOverBetweenProcesses(t *testing.T) {
 		stopFirst := west.run(host.Options{})
 		settle()
 
-		var second host.Monitor
-		startRun(t, west.open("host-2"), west, &host.Options{Monitor: &second})
+		second := west.open("host-2")
+		second.runWith(west, nil)
 		time.Sleep(10 * time.Second)
 		eachIsFetchedOnce("with two processes")
-		if a, b := west.monitor.Status().Mirrors, second.Status().Mirrors; a+b != len(topics) || min(a, b) < len(topics)/4 {
+		if a, b := west.monitor.Status().Mirrors, second.monitor.Status().Mirrors; a+b != len(topics) || min(a, b) < len(topics)/4 {
 			t.Errorf("the processes have %d and %d topics", a, b)
 		}
 
@@ -160,7 +160,7 @@ func TestHangingCallsOfADeletedLinkStopNoOtherWork(t *testing.T) {
 		west.run(host.Options{})
 		settle()
 
-		west.must(west.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+		west.must(west.cluster.DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 		west.takeCalls()
 		west.createMirrors("other", "t0") // its log is still in use
 		west.alter(link.Failover, "kept")
@@ -229,7 +229,7 @@ func TestLinkTasks(t *testing.T) {
 		want("while the link is paused", 0, 3)
 		west.setConfig("cluster.link.paused", "false")
 		want("after it is resumed", 1, 4)
-		west.must(west.cluster.DeleteLink(t.Context(), "dr", nil))
+		west.must(west.cluster.DeleteLink(asAdmin(t.Context()), "dr", nil))
 		want("after it is deleted", 0, 4)
 		if status := west.monitor.Status(); status.Links != 0 || status.Err() != nil {
 			t.Errorf("the status is %+v", status)
@@ -243,9 +243,9 @@ func TestPrefixOfPeerDecidesAfterAFailoverDuringAReversal(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newSites(t)
 				for _, s := range []*site{east, west} {
-					var err error
-					s.cluster, err = store.New(s.id, s.backend, &store.Options{Host: "host-1", Dialer: s, Policy: fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}})
-					s.must(err)
+					s.process = s.openOn(s.backend, store.Options{Host: "host-1", Policy: fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}})
+				}
+				for _, s := range []*site{east, west} {
 					s.run(host.Options{PrefixOfPeer: func(context.Context, *host.Job) (bool, error) { return isPrefix, nil }})
 				}
 				west.on(fsm.Synchronize, untilDone)

@@ -87,7 +87,7 @@ func TestHealthFailsWhileNoChangeCanBeStored(t *testing.T) {
 			backend.Before(faultkv.Commit, func(ctx context.Context, _ faultkv.Call) error { return c.commit(ctx, repaired) })
 			ctx, cancel := context.WithTimeout(t.Context(), c.deadline)
 			defer cancel()
-			go west.host.Cluster().AlterMirror(ctx, "dr", "t", link.Failover, nil)
+			go west.host.Cluster().AlterMirror(asAdmin(ctx), "dr", "t", link.Failover, nil)
 
 			time.Sleep(c.redAfter - time.Second)
 			west.must(west.health())
@@ -133,7 +133,7 @@ func TestOneCommitThatGoesWrongIsNoFailure(t *testing.T) {
 			before, err := backend.Get(t.Context(), "c/west/h/h")
 			west.must(err)
 			backend.Fail(faultkv.Commit, c.err)
-			if _, err := west.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.Failover, nil); !errors.Is(err, c.err) {
+			if _, err := west.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.Failover, nil); !errors.Is(err, c.err) {
 				t.Fatalf("the request has the error %v", err)
 			}
 			backend.Fail(faultkv.Commit, nil)
@@ -162,7 +162,7 @@ func TestHealthRecoversAfterLostAnswers(t *testing.T) {
 			}
 			return kv.ErrUnknownOutcome
 		})
-		if _, err := west.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.Pause, nil); !errors.Is(err, kv.ErrUnknownOutcome) {
+		if _, err := west.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.Pause, nil); !errors.Is(err, kv.ErrUnknownOutcome) {
 			t.Fatalf("the request has the error %v", err)
 		}
 		west.await("the health is red", 32*time.Second, func() bool { return errors.Is(west.health(), kv.ErrUnknownOutcome) })

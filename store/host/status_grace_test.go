@@ -58,15 +58,15 @@ func TestARollingRestartOfTheSourceIsNoAlarm(t *testing.T) {
 				east, west := mirroredLogs(t, nil)
 				if isEndless {
 					west.must(west.stop())
-					startRun(t, west.cluster, endlessFetch{west}, &west.opts)
+					west.runWith(endlessFetch{west}, &west.opts)
 					time.Sleep(10 * time.Second)
 				}
 				for range testsize.Of(4, 8) {
 					east.produce(0, "x=1")
 					c.fault(east, true)
-					wantHealthyFor(t, &west.monitor, c.lasts)
+					wantHealthyFor(t, west.monitor, c.lasts)
 					c.fault(east, false)
-					wantHealthyFor(t, &west.monitor, 8*time.Second)
+					wantHealthyFor(t, west.monitor, 8*time.Second)
 				}
 
 				c.fault(east, true)
@@ -104,7 +104,7 @@ func TestTasksThatFailDuringARestartAreNoAlarm(t *testing.T) {
 		time.Sleep(time.Minute)
 
 		west.on(failing("remote configs", io.EOF))
-		wantHealthyFor(t, &west.monitor, 20*time.Second)
+		wantHealthyFor(t, west.monitor, 20*time.Second)
 		time.Sleep(40 * time.Second)
 		if err := west.monitor.Status().Err(); !errors.Is(err, io.EOF) {
 			t.Errorf("after a minute, the health is %v", err)

@@ -87,7 +87,7 @@ func TestPauseIsNoFailure(t *testing.T) {
 }
 
 func TestStatusShowsAFetchThatAlwaysTimesOut(t *testing.T) {
-	source := store.TopicInfo{Exists: true}
+	source := logTo(7, 8)
 	for _, timeout := range []time.Duration{10 * time.Second, 30 * time.Second, 127 * time.Second} {
 		t.Run(timeout.String(), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -95,7 +95,7 @@ func TestStatusShowsAFetchThatAlwaysTimesOut(t *testing.T) {
 				west.createMirrors("dr", "t")
 				var repaired atomic.Bool
 				west.on(fsm.Fetch, func(ctx context.Context, job *host.Job) error {
-					for job.CheckSource(ctx, source, store.TopicInfo{}) == nil && repaired.Load() && wait(ctx, time.Second) == nil {
+					for job.CheckSource(ctx, source, source) == nil && repaired.Load() && wait(ctx, time.Second) == nil {
 					}
 					return errors.Join(wait(ctx, timeout), errDisk)
 				})
@@ -148,9 +148,10 @@ func TestStatusShowsAStoreThatIsSilentFromTheStart(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := newSites(t)
 		backend := newRemoteBackend(west, 1, 0)
-		cluster := west.openOn(backend, store.Options{Host: "host-1"})
+		west.process = west.openOn(backend, store.Options{Host: "host-1"})
+		run := west.openFor(west, host.Options{}) // New needs the store
 		backend.connections <- struct{}{}
-		startRun(t, cluster, west, &host.Options{Monitor: &west.monitor})
+		runInBackground(t, run)
 
 		time.Sleep(11 * time.Second)
 		if f := west.monitor.Status().Failures; len(f) != 1 || f[0].What != "work" {
@@ -242,7 +243,7 @@ func TestLivenessFailsAMinuteAfterTheTimeoutOfACall(t *testing.T) {
 		"the Dial of a probe": func(west *site, hang func()) {
 			west.dial.Store(new(func(store.Link) (store.Peer, error) {
 				hang()
-				return west.other.cluster, nil
+				return west.other.serving(), nil
 			}))
 		},
 	} {
@@ -355,7 +356,7 @@ func TestTheStatusCountsFailedTopics(t *testing.T) {
 		west.alter(link.Failover, "a")
 		want("after a failover", 2)
 
-		west.must(west.cluster.DeleteLink(t.Context(), "dr", &store.DeleteLinkOptions{Force: true}))
+		west.must(west.cluster.DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 		want("without the link", 0)
 	})
 }

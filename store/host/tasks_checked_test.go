@@ -42,7 +42,7 @@ func newGroupServers(t *testing.T, period string, prepare func(east, west *group
 	}
 	for _, s := range []*groupServer{east, west} {
 		s.opts.Tasks = &host.Tasks{Offsets: s, Own: []link.TaskName{link.TaskTopicConfigsSync}}
-		s.stop = startRun(t, s.cluster, s, &s.opts)
+		s.stop = s.runWith(s, &s.opts)
 	}
 
 	west.createMirror()
@@ -149,7 +149,7 @@ var waysToFetch = map[string]func(east, west *groupServer){
 	"polls":                 nil,
 	"polls without epochs":  dropEpochs,
 	"asks for no epoch":     askForNoEpoch,
-	"has only epochs":       func(_, west *groupServer) { west.opts.PrefixOfSource = nil },
+	"has only epochs":       func(_, west *groupServer) { west.dropComparison() },
 	"sleeps":                func(_, west *groupServer) { west.fetch = fetchAndSleep },
 	"sleeps without epochs": func(east, west *groupServer) { dropEpochs(east, west); west.fetch = fetchAndSleep },
 	"goes on":               func(_, west *groupServer) { west.fetch = fetchEvery(3 * time.Second) },
@@ -260,6 +260,7 @@ func TestTasksOffsetsOfAFetchThatDoesNotCheck(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newGroupServers(t, "1000", func(east, west *groupServer) {
+					west.entry = deprecatedRun // a Host commits no offset without a check
 					dropEpochs(east, west)
 					west.fetch = fetch
 				})
@@ -287,7 +288,7 @@ func TestTasksOffsetsOfAFetchThatDoesNotCheck(t *testing.T) {
 			east.offset.Store(8)
 			time.Sleep(2 * time.Minute)
 			west.wantOffset(3)
-			(&broker{t: t, id: west.id, cluster: west.cluster}).wantTask(link.TaskConsumerOffsetSync, link.TaskInError, link.TaskInternalError)
+			(&broker{t: t, id: west.id, process: west.process}).wantTask(link.TaskConsumerOffsetSync, link.TaskInError, link.TaskInternalError)
 		})
 	})
 }
@@ -304,7 +305,12 @@ func TestTasksWarnOfOffsetsWithoutEpochs(t *testing.T) {
 	for name, want := range map[string]int{"polls": 0, "has only epochs": 0, "polls without epochs": 1} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, west := newGroupServers(t, "1000", waysToFetch[name])
+				east, west := newGroupServers(t, "1000", func(east, west *groupServer) {
+					west.entry = deprecatedRun // the warning tells to use a Host
+					if prepare := waysToFetch[name]; prepare != nil {
+						prepare(east, west)
+					}
+				})
 				east.offset.Store(8)
 				west.alter(link.Promote)
 				west.wantOffset(8)
@@ -328,7 +334,7 @@ func TestFailoverWarnsOfUnreadOffsets(t *testing.T) {
 			_, west := newGroupServers(t, "1000", nil)
 			west.must(west.stop())
 			west.alter(link.Failover)
-			startRun(t, west.cluster, west, &west.opts)
+			west.runWith(west, &west.opts)
 			time.Sleep(2 * time.Minute)
 			west.wantShown(link.MirrorStopped, "")
 			west.wantWarnings(warning, 1)
@@ -357,7 +363,7 @@ func TestTasksOffsetsComeBackAfterARestore(t *testing.T) {
 			west.with(func() { west.tombstones = time.Hour })
 		})
 		west.alter(link.Failover)
-		_, err := east.cluster.AlterMirror(t.Context(), "dr", "t", link.TruncateAndRestore, nil)
+		_, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil)
 		east.must(err)
 		time.Sleep(5 * time.Second)
 		east.wantShown(link.MirrorActive, "")

@@ -81,6 +81,7 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 	denied := failing("remote configs", errNotAuthorized)
 	for _, c := range []struct {
 		name            string
+		entry           entry
 		plane           firstRecords
 		fault           func(context.Context, string) error
 		omits, promotes bool
@@ -89,12 +90,12 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 		{name: "the source omits them", fault: failing("", nil), omits: true},
 		{name: "the read hangs", fault: func(ctx context.Context, _ string) error { return untilDone(ctx, nil) }},
 		{name: "in a promotion", fault: denied, promotes: true},
-		{name: "without ids", plane: firstRecords{hidesIDs: true}, fault: denied},
+		{name: "without ids", entry: deprecatedRun, plane: firstRecords{hidesIDs: true}, fault: denied},
 		{name: "the topic is created without them", plane: firstRecords{createsFirst: true}, fault: failing("write", errBackendDown)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, west := newBrokers(t)
+				east, west := newBrokersOn(t, c.entry)
 				east.EndsOnly, west.EndsOnly = false, false
 				west.link()
 				west.mirror("a")
@@ -105,12 +106,12 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 				plane, opts := c.plane, west.options()
 				plane.DataPlane, plane.broker = west, west
 				if c.omits {
-					opts.Tasks.Configs = omitsConfigs{ConfigAdmin: west, broker: west}
+					setConfigs(opts.Tasks, omitsConfigs{ConfigAdmin: west, broker: west})
 				}
 				west.on(c.fault)
 
 				for range 2 { // the second process knows nothing of the first
-					stop := startRun(t, west.cluster, &plane, opts)
+					stop := west.runWith(&plane, opts)
 					time.Sleep(testsize.Of(100*time.Second, 3*time.Minute))
 					plane.wantFirst(nil)
 					if west.monitor.Status().Err() == nil {
@@ -122,7 +123,7 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 					stop()
 				}
 
-				startRun(t, west.cluster, &plane, opts)
+				west.runWith(&plane, opts)
 				settle()
 				west.hook.Store(nil)
 				time.Sleep(2 * time.Minute)
@@ -133,6 +134,7 @@ func TestConfigsComeBeforeRecords(t *testing.T) {
 }
 
 // A server that tells neither starts nor defaults may keep all records, so they need not wait.
+// Only the function Run accepts such a server.
 func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
 	for name, c := range map[string]struct {
 		omits, hasStarts, hasDefaults bool
@@ -143,7 +145,7 @@ func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
 		"not with defaults":      {omits: true, hasDefaults: true},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
-			east, west := newBrokers(t)
+			east, west := newBrokersOn(t, deprecatedRun)
 			east.EndsOnly, west.EndsOnly = !c.hasStarts, !c.hasStarts
 			west.link()
 			west.mirror("a")
@@ -160,7 +162,7 @@ func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
 
 			copies := !c.hasStarts && !c.hasDefaults
 			for range 2 { // the second process finds the records
-				stop := startRun(t, west.cluster, west, opts)
+				stop := west.runWith(west, opts)
 				time.Sleep(time.Minute)
 				info, _ := west.Topic(t.Context(), "a")
 				m, _ := west.cluster.FindMirror(t.Context(), "a")
@@ -178,7 +180,7 @@ func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
 
 			if copies {
 				west.hook.Store(nil)
-				startRun(t, west.cluster, west, opts)
+				west.runWith(west, opts)
 				time.Sleep(time.Minute)
 				if n := west.monitor.Status().TasksInError; n != 0 {
 					t.Errorf("with the right, %d tasks are in error", n)
@@ -189,20 +191,20 @@ func TestRecordsAreCopiedWithoutTheRightToReadConfigs(t *testing.T) {
 }
 
 func TestTopicWithRecordsIsCopiedWithoutItsConfigs(t *testing.T) {
-	for name, hidesIDs := range map[string]bool{"with ids": false, "without": true} {
+	for name, e := range map[string]entry{"with ids": hostNew, "without": deprecatedRun} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				east, west := newBrokers(t)
+				east, west := newBrokersOn(t, e)
 				west.link()
 				west.mirror("a")
-				plane := &firstRecords{DataPlane: west, broker: west, hidesIDs: hidesIDs}
-				stop := startRun(t, west.cluster, plane, west.options())
+				plane := &firstRecords{DataPlane: west, broker: west, hidesIDs: e == deprecatedRun}
+				stop := west.runWith(plane, west.options())
 				settle()
 				stop()
 
 				west.on(failing("remote configs", errNotAuthorized))
 				east.produce("a", 12)
-				startRun(t, west.cluster, plane, west.options())
+				west.runWith(plane, west.options())
 				settle()
 				if info, _ := west.Topic(t.Context(), "a"); info.EndOffsets[0] != 12 {
 					t.Errorf("the log ends at %v", info.EndOffsets)
@@ -213,26 +215,29 @@ func TestTopicWithRecordsIsCopiedWithoutItsConfigs(t *testing.T) {
 }
 
 func TestNewTopicHasTheConfigsOfItsRequestAndItsSource(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		east, west := newBrokers(t)
-		west.link()
-		east.produce("a", 10)
-		east.setConfig("a", "retention.ms", "-1")
-		_, err := west.cluster.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "a", Configs: []link.Config{
-			link.NewConfig("retention.ms", "1"), link.NewConfig("retention.bytes", "1"), link.NewConfig("min.insync.replicas", "2"),
-		}}, nil)
-		west.must(err)
+	for name, e := range bothEntries {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newBrokersOn(t, e)
+			west.link()
+			east.produce("a", 10)
+			east.setConfig("a", "retention.ms", "-1")
+			_, err := west.cluster.CreateMirror(asAdmin(t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "a", Configs: []link.Config{
+				link.NewConfig("retention.ms", "1"), link.NewConfig("retention.bytes", "1"), link.NewConfig("min.insync.replicas", "2"),
+			}}, nil)
+			west.must(err)
 
-		var log bytes.Buffer
-		plane := &firstRecords{DataPlane: west, broker: west}
-		stop := startRun(t, west.cluster, plane, &host.Options{Tasks: west.tasks(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
-		settle()
-		stop()
-		plane.wantFirst(map[string]string{"retention.ms": "-1", "min.insync.replicas": "2"})
-		if n := strings.Count(log.String(), "ConfigsWithDefaults"); n != 1 {
-			t.Errorf("%d warnings: %s", n, &log)
-		}
-	})
+			var log bytes.Buffer
+			plane := &firstRecords{DataPlane: west, broker: west}
+			stop := west.runWith(plane, &host.Options{Tasks: west.tasks(), Logger: slog.New(slog.NewTextHandler(&log, nil))})
+			settle()
+			stop()
+			plane.wantFirst(map[string]string{"retention.ms": "-1", "min.insync.replicas": "2"})
+			warnings := map[entry]int{hostNew: 0, deprecatedRun: 1}
+			if n := strings.Count(log.String(), "ConfigsWithDefaults"); n != warnings[e] {
+				t.Errorf("%d warnings: %s", n, &log)
+			}
+		})
+	}
 }
 
 func TestDefaultsOfTheSourceAreNotShortened(t *testing.T) {
@@ -245,7 +250,7 @@ func TestDefaultsOfTheSourceAreNotShortened(t *testing.T) {
 		k.ownDefaults = map[string]string{"retention.ms": "604800000", "retention.bytes": "-1"}
 		plane, opts := &firstRecords{DataPlane: west, broker: west}, west.options()
 		opts.Tasks.ConfigsWithDefaults = k.configsWithDefaults
-		startRun(t, west.cluster, plane, opts)
+		west.runWith(plane, opts)
 		settle()
 		plane.wantFirst(k.sourceDefaults)
 		west.wantConfigs("a", map[string]string{"retention.ms": "-1"})

@@ -22,7 +22,7 @@ func withoutNames(t *host.Tasks) { t.NamedOffsets = nil }
 
 func (b *broker) wantMessage(name link.TaskName, parts ...string) {
 	b.t.Helper()
-	l, err := b.cluster.GetLink(b.t.Context(), "dr")
+	l, err := b.cluster.GetLink(asAdmin(b.t.Context()), "dr")
 	b.must(err)
 	message := l.Tasks[slices.Index(link.TaskNames(), name)].Message
 	for _, part := range parts {
@@ -33,7 +33,7 @@ func (b *broker) wantMessage(name link.TaskName, parts ...string) {
 }
 
 func (b *broker) excludeGroup(group string) {
-	_, err := b.cluster.AlterLinkConfigs(b.t.Context(), "dr", link.NewAlterConfigsRequest(link.SetConfig("consumer.offset.group.filters",
+	_, err := b.cluster.AlterLinkConfigs(asAdmin(b.t.Context()), "dr", link.NewAlterConfigsRequest(link.SetConfig("consumer.offset.group.filters",
 		`{"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"},{"name":"`+group+`","patternType":"LITERAL","filterType":"EXCLUDE"}]}`)), nil)
 	b.must(err)
 }

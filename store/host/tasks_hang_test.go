@@ -185,7 +185,7 @@ func checkSecondDrain(t *testing.T, isDeaf bool, groupsOfZ int) {
 
 // configsError returns the errors of the task that copies configs.
 func (s *copying) configsError() string {
-	l, err := s.host.Cluster().GetLink(s.t.Context(), "dr")
+	l, err := s.host.Cluster().GetLink(asAdmin(s.t.Context()), "dr")
 	s.must(err)
 	return l.Tasks[slices.Index(link.TaskNames(), link.TaskTopicConfigsSync)].Message
 }

@@ -53,7 +53,7 @@ func (k *likeKafka) run(edit ...func(*host.Tasks)) (stop func() error) {
 	for _, f := range edit {
 		f(opts.Tasks)
 	}
-	return startRun(k.t, k.cluster, k.broker, opts)
+	return k.runWith(k.broker, opts)
 }
 
 func (k *likeKafka) set(groups map[string]bool, group string, value bool) {

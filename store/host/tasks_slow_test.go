@@ -356,7 +356,7 @@ func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
 				tasks.costs.Store(&map[string]callCost{call: {unit: 61 * time.Second}})
 				east.commitGroups("t", 3, 1)
 				time.Sleep(5 * time.Minute)
-				l, err := west.host.Cluster().GetLink(t.Context(), "dr")
+				l, err := west.host.Cluster().GetLink(asAdmin(t.Context()), "dr")
 				west.must(err)
 				if got := l.Tasks[slices.Index(link.TaskNames(), c.task)].Message; !strings.Contains(got, c.want) {
 					t.Errorf("the task shows %q, want %q", got, c.want)

@@ -53,15 +53,13 @@ func TestTasksCopyNothingFromAReplacedTopic(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				east, west := newBrokers(t)
 				if !hasIDs {
-					var err error
-					east.cluster, err = store.New("east", east.backend, &store.Options{Topics: withoutIDs{east}})
-					east.must(err)
+					east.process = newProcess(t, deprecatedRun, "east", east.backend, store.Options{Topics: withoutIDs{east}})
 				}
 				west.link(syncAllGroups...)
 				west.mirror("a", "b")
 				east.commit("g", "a", 4)
 				east.setConfig("a", "max.message.bytes", "1")
-				startRun(t, west.cluster, unaware{west}, west.options())
+				west.runWith(unaware{west}, west.options())
 				time.Sleep(time.Minute)
 
 				replaceTopic(east)
@@ -130,7 +128,7 @@ func TestTasksKeepTheACLsOfARebuiltCluster(t *testing.T) {
 		west.run()
 		time.Sleep(time.Minute)
 
-		west.peer.Store(new(store.Peer(east.open("host-1", memstore.New(nil)))))
+		west.peer.Store(new(store.Peer(east.open("host-1", memstore.New(nil)).cluster)))
 		east.with(func() { east.acls = nil })
 		time.Sleep(time.Minute)
 		if acls, _ := west.ACLs(t.Context(), nil); len(acls) != 1 {
@@ -181,7 +179,7 @@ func TestTasksLastSyncOfAReplacedSource(t *testing.T) {
 				east.commit("g", "a", 4)
 				var replaced atomic.Bool
 				east.run()
-				startRun(t, west.cluster, afterDrain{unaware{west}, func() {
+				west.runWith(afterDrain{unaware{west}, func() {
 					if !replaced.Swap(true) {
 						c.replace(east)
 						east.commit("g", "a", c.offset)

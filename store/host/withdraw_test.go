@@ -27,7 +27,7 @@ func restartWithConsumers(old *copying) *withConsumers {
 	old.stop()
 	s := &withConsumers{copying: old}
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
-	h, err := host.New(s.id, "h", s.backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	h, err := host.New(s.id, "h", s.backend, s, &store.Options{Authorizer: strictAuthorizer{s.t}, Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	s.Bind(h.Cluster())
 	s.host = h
@@ -59,7 +59,7 @@ func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
 		"down":   func(east *withConsumers, _ *copying) { east.isDown.Store(true) },
 		"silent": func(east *withConsumers, _ *copying) { east.isSilent.Store(true) },
 		"a deleted half": func(_ *withConsumers, west *copying) {
-			west.must(west.host.Cluster().DeleteLink(west.t.Context(), "dr", nil))
+			west.must(west.host.Cluster().DeleteLink(asAdmin(west.t.Context()), "dr", nil))
 		},
 		"a deleted topic": func(_ *withConsumers, west *copying) {
 			remove := west.edit("t", func(t *fakeplane.Topic) { *t = fakeplane.Topic{} })
@@ -82,7 +82,7 @@ func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
 
 			east.alter(link.TruncateAndRestore, "t")
 			time.Sleep(3 * time.Minute)
-			_, err := east.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.Failover, nil)
+			_, err := east.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.Failover, nil)
 			if !errors.Is(err, &fsm.TransitionError{Code: "mid-restore"}) {
 				t.Fatalf("while the restore waits for a group, a failover has the error %v, want mid-restore", err)
 			}

@@ -1,0 +1,173 @@
+package host_test
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
+)
+
+// entry says how a fixture starts its hosts. The default is hostNew, which the manuals teach.
+//
+// A test may use deprecatedRun only if it is about the function host.Run, or about a difference between the two: a
+// server without ids, starts, Tasks, PrefixOfSource or ConfirmRestores, or a check that only the function puts off. If
+// any other test fails on hostNew, complete its server or repair the product.
+type entry int
+
+const (
+	hostNew       entry = iota // host.New and Host.Run
+	deprecatedRun              // store.New and the function host.Run
+)
+
+var bothEntries = map[string]entry{"Host": hostNew, "Run": deprecatedRun}
+
+// process is one process of a cluster, under a [strictAuthorizer].
+type process struct {
+	// Each call of runWith replaces these two. The goroutines of other processes call serving instead.
+	cluster *store.Cluster
+	monitor *host.Monitor
+
+	t         testing.TB
+	entry     entry
+	clusterID string
+	backend   kv.Backend
+	settings  store.Options
+	current   atomic.Pointer[store.Cluster]
+}
+
+// newProcess returns a process that only serves requests so far. The settings include Host, Dialer and Topics.
+func newProcess(t testing.TB, e entry, clusterID string, backend kv.Backend, settings store.Options) *process {
+	t.Helper()
+	settings.Authorizer = strictAuthorizer{t}
+	settings.Logger = cmp.Or(settings.Logger, slog.New(slog.DiscardHandler))
+	p := &process{t: t, entry: e, clusterID: clusterID, backend: backend, settings: settings}
+	p.openFor(nil, host.Options{})
+	return p
+}
+
+// serving returns the cluster that answers requests now. It is safe for concurrent use.
+func (p *process) serving() *store.Cluster { return p.current.Load() }
+
+// runWith restarts the process with a data plane; see [runInBackground]. opts may be nil. On hostNew, its GroupActive,
+// PrefixOfSource and Tasks become the methods of the server.
+func (p *process) runWith(plane host.DataPlane, opts *host.Options) (stop func() error) {
+	p.t.Helper()
+	if opts == nil {
+		opts = &host.Options{}
+	}
+	return runInBackground(p.t, p.openFor(plane, *opts))
+}
+
+// openFor replaces the cluster and the monitor, and returns the function that runs the host.
+func (p *process) openFor(plane host.DataPlane, opts host.Options) (run func(context.Context) error) {
+	p.t.Helper()
+	open := p.openHost
+	if p.entry == deprecatedRun {
+		open = p.openStore
+	}
+	run, err := open(plane, opts)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	p.current.Store(p.cluster)
+	return run
+}
+
+func (p *process) openHost(plane host.DataPlane, opts host.Options) (run func(context.Context) error, err error) {
+	settings := p.settings
+	var server host.Server = &assembledServer{DataPlane: plane, Topics: settings.Topics, Dialer: settings.Dialer, opts: opts}
+	if comparer, ok := plane.(host.CutComparer); ok {
+		server = struct {
+			host.Server
+			host.CutComparer
+		}{server, comparer}
+	}
+	settings.Host, settings.Dialer, settings.Topics = "", nil, nil
+	opts.GroupActive, opts.PrefixOfSource, opts.Tasks = nil, nil, nil
+
+	h, err := host.New(p.clusterID, p.settings.Host, p.backend, server, &settings)
+	if err != nil {
+		return nil, err
+	}
+	p.cluster, p.monitor = h.Cluster(), h.Monitor()
+	return func(ctx context.Context) error { return h.Run(ctx, &opts) }, nil
+}
+
+func (p *process) openStore(plane host.DataPlane, opts host.Options) (run func(context.Context) error, err error) {
+	settings := p.settings
+	opts.Monitor = &host.Monitor{}
+	settings.Lags = opts.Monitor
+
+	cluster, err := store.New(p.clusterID, p.backend, &settings)
+	if err != nil {
+		return nil, err
+	}
+	p.cluster, p.monitor = cluster, opts.Monitor
+	return func(ctx context.Context) error { return host.Run(ctx, cluster, plane, &opts) }, nil
+}
+
+// runInBackground runs a host until the test ends, or until stop is called, which returns its result.
+func runInBackground(t testing.TB, run func(context.Context) error) (stop func() error) {
+	ctx, cancel := context.WithCancel(store.WithActor(t.Context(), autoCreator))
+	result := make(chan error, 1)
+	go func() { result <- run(ctx) }()
+
+	stop = sync.OnceValue(func() error {
+		cancel()
+		return <-result
+	})
+	t.Cleanup(func() { stop() })
+	return stop
+}
+
+// assembledServer is a [host.Server] made of parts. Unless opts says otherwise, its records are those of the source, it
+// has no consumer groups, and it does all tasks itself.
+type assembledServer struct {
+	host.DataPlane
+	store.Topics
+	store.Dialer
+	opts host.Options
+}
+
+func (s *assembledServer) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
+	if s.opts.PrefixOfSource == nil {
+		return true, nil
+	}
+	return s.opts.PrefixOfSource(ctx, job)
+}
+
+func (s *assembledServer) GroupActive(ctx context.Context, job *host.Job) (bool, error) {
+	if s.opts.GroupActive == nil {
+		return false, nil
+	}
+	return s.opts.GroupActive(ctx, job)
+}
+
+func (s *assembledServer) Tasks() *host.Tasks {
+	return cmp.Or(s.opts.Tasks, &host.Tasks{Own: link.TaskNames()})
+}
+
+// autoCreator is the actor of a running host. Auto-create needs one; see [host.Tasks].SourceTopics.
+const autoCreator = "auto-create"
+
+// asAdmin returns the context for a request of a user.
+func asAdmin(ctx context.Context) context.Context { return store.WithActor(ctx, "admin") }
+
+// strictAuthorizer rejects a call without an actor, and lets a running host only create mirror topics. A rejection also
+// fails the test, because the caller might hide the error.
+type strictAuthorizer struct{ t testing.TB }
+
+func (s strictAuthorizer) Authorize(_ context.Context, a store.Action) error {
+	if a.Actor == "" || a.Actor == autoCreator && a.Operation != link.OpCreateMirror {
+		s.t.Errorf("the Authorizer is asked about %+v; a test must use asAdmin, and the host must not make this request", a)
+		return store.ErrUnauthenticated
+	}
+	return nil
+}
