@@ -70,6 +70,7 @@ type Host struct {
 //   - ConfirmRestores, so an operator must repeat a restore that a restart has interrupted;
 //   - Lags to the [Host.Monitor] and Logger to [slog.Default], unless they are set.
 //
+// New reads the store, and sets no time limit for that. So it fails while the store is down, and waits while it hangs.
 // The error matches [store.ErrInvalidRequest] if an argument is wrong, or is one of store.New.
 func New(clusterID, name string, backend kv.Backend, server Server, opts *store.Options) (*Host, error) {
 	var o store.Options
