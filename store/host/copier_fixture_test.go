@@ -20,7 +20,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// copying is a server on a Copier. It reads the other server through its line.
+// copying is a server on a Copier, under a [strictAuthorizer]. It reads the other server through its line.
 type copying struct {
 	*host.Copier
 	t       testing.TB
@@ -94,6 +94,7 @@ func (s *copying) start() {
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })
 	opts := &store.Options{
 		Logger: cmp.Or(s.logger, slog.New(slog.DiscardHandler)), Keyring: s.keys, StartWithoutKeys: s.keys != nil,
+		Authorizer: strictAuthorizer{s.t},
 	}
 	if s.options != nil {
 		s.options(opts)
@@ -110,14 +111,8 @@ func (s *copying) start() {
 // runAgain calls Run of the present process, which the other cluster may be calling meanwhile.
 func (s *copying) runAgain() {
 	h := s.host
-	ctx, cancel := context.WithCancel(s.t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { h.Run(ctx, nil) })
-	s.stop = func() {
-		cancel()
-		running.Wait()
-	}
-	s.t.Cleanup(s.stop)
+	stop := runInBackground(s.t, func(ctx context.Context) error { return h.Run(ctx, nil) })
+	s.stop = func() { stop() }
 }
 
 func (s *copying) must(err error) {

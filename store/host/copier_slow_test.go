@@ -72,7 +72,7 @@ func TestAReversalBehindABacklogCanBeGivenUp(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			west.alter(link.ReverseAndStart, "t")
 			time.Sleep(58 * time.Second)
-			if _, err := west.host.Cluster().AlterMirror(t.Context(), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
+			if _, err := west.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.Pause, nil); !errors.Is(err, fsm.ErrRejected) {
 				t.Fatalf("an early pause has the error %v", err)
 			}
 

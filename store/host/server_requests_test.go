@@ -11,20 +11,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
-// requestCounter counts requests. Once needsActor is set, it rejects those without an actor, and fails the test.
-type requestCounter struct {
-	t          *testing.T
-	needsActor atomic.Bool
-	requests   atomic.Int64
-}
-
-func (c *requestCounter) Authorize(_ context.Context, a store.Action) error {
-	if c.needsActor.Load() && a.Actor == "" {
-		c.t.Errorf("the Authorizer is asked about %+v", a)
-		return store.ErrUnauthenticated
-	}
-	return nil
-}
+// requestCounter counts requests.
+type requestCounter struct{ requests atomic.Int64 }
 
 func (c *requestCounter) Requested(context.Context, link.Operation)       { c.requests.Add(1) }
 func (*requestCounter) Applied(context.Context, store.RecordKind, string) {}
@@ -32,18 +20,14 @@ func (*requestCounter) Conflicted(context.Context)                        {}
 
 func TestTheHostsOwnCallsAreNoRequests(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		counter := &requestCounter{t: t}
+		counter := &requestCounter{}
 		east, west := newCopying(t, func(east, west *copying) {
 			withHookedTasks(east, west)
-			west.options = func(o *store.Options) {
-				o.Authorizer = counter
-				o.Metrics = counter
-			}
+			west.options = func(o *store.Options) { o.Metrics = counter }
 			east.options = west.options
 		}, "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
 		east.produce("t", 0, "a")
 		west.createMirrors("t")
-		counter.needsActor.Store(true)
 		counter.requests.Store(0)
 		time.Sleep(time.Minute)
 
@@ -61,7 +45,7 @@ func TestTheHostsOwnCallsAreNoRequests(t *testing.T) {
 		}
 		ctx, nothing := t.Context(), func() error { return nil }
 		for _, step := range steps {
-			_, err := step.on.host.Cluster().AlterMirror(store.WithActor(ctx, "admin"), "dr", "t", step.verb, nil)
+			_, err := step.on.host.Cluster().AlterMirror(asAdmin(ctx), "dr", "t", step.verb, nil)
 			step.on.must(err)
 			step.on.awaitStatus("t", step.want, time.Minute)
 			time.Sleep(time.Minute)
