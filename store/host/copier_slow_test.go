@@ -286,6 +286,9 @@ func TestAWaitingChunkIsNoLoss(t *testing.T) {
 
 		time.Sleep(20 * time.Second)
 		west.awaitEnd("t", 0, 4, 0)
+		if losses := west.mirror("t").Copy.Losses; losses != nil {
+			t.Errorf("the topic has the losses %+v", *losses)
+		}
 		west.wantShown("", 0, true)
 	})
 }
