@@ -233,6 +233,8 @@ func (c *cli) settings(flags ...string) {
 		case !file && text != nil && (!c.confluentCLI || strings.Contains(text.String(), "=")):
 			if full, unknown := c.script.filled(text, inPairs.FindAllSubmatchIndex(text.Text, -1)); unknown == nil {
 				text = full
+			} else if inPairs.Match(addressVariables.ReplaceAll(text.Text, nil)) {
+				c.addFinding(c.script.unread(unknown, "a part of the configuration"))
 			}
 			c.pairs(a, text)
 		default:
@@ -240,6 +242,9 @@ func (c *cli) settings(flags ...string) {
 		}
 	}
 }
+
+// addressVariables matches a list of addresses that are all variables. After any other comma, a variable may have configs.
+var addressVariables = regexp.MustCompile(`bootstrap\.servers=\$[\w{}:]+(?:,\$[\w{}:]+)+`)
 
 // readSettingsFile reads the text of the file that a flag names.
 func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*document.Fragment)) {

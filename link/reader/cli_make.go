@@ -26,6 +26,12 @@ type makefile struct {
 	byTarget map[string][]*makeRule
 	// lastRewrite has, by the last element of a path, the offset of the last rule that may replace or edit the file.
 	lastRewrite map[string]link.Offset
+	// changers counts the rules that may change a file, and changedByMacro has the files that a variable or a function of make
+	// may change, both by the last element of the path.
+	changers       map[string]int
+	changedByMacro map[string]bool
+	// makeAt and macroAt are the offsets of the last commands so far that run make, and that make computes.
+	makeAt, macroAt link.Offset
 }
 
 var (
@@ -33,7 +39,9 @@ var (
 	ruleOrRecipe = regexp.MustCompile(`(?m)^(?:([^\s:=#][^:=#\n]*):+([^:=\n](?:\\\r?\n|.)*)?|(?:\t|.*\\\r?\n)(?:\\\r?\n|.)*)$`)
 	changesFile  = regexp.MustCompile(`[^2>]>>?[^&]|\b(?:tee|cp|mv|rm|(?:sed|perl|yq) .*-i)\b`)
 	rewritesFile = regexp.MustCompile(`[^2>]>[^&>]|\b(?:tee|cp|mv|(?:sed|perl|yq) .*-i)\b`)
-	pathWord     = regexp.MustCompile(`[^\s"'<>|;&]+`)
+	// macro matches the definition of a variable, or a line of a recipe that begins with a function of make.
+	macro    = regexp.MustCompile(`(?m)^(?:define\s(?s:.*?)(?:^endef|\z)|(?:[\w-]+ *[:?+]?=|\t[@+-]*\$\(\w+ )(?:\\\r?\n|.)*)`)
+	pathWord = regexp.MustCompile(`[^\s"'<>|;&]+`)
 )
 
 func hasRecipes(text []byte) bool { return bytes.Contains(text, []byte("\n\t")) && target.Match(text) }
@@ -45,6 +53,7 @@ func looksLikeMakefile(text []byte) bool {
 // readMakefile reads the commands of a makefile. It has no constants, because an argument of make overrides a variable.
 func (s *script) readMakefile(text *document.Fragment, runs bool) {
 	m, constants := &makefile{byTarget: map[string][]*makeRule{}, lastRewrite: map[string]link.Offset{}}, s.constants
+	m.changers, m.changedByMacro = map[string]int{}, filesOfMacros(text.Text)
 	for _, at := range ruleOrRecipe.FindAllSubmatchIndex(text.Text, maxCommands) {
 		line := text.Text[at[0]:at[1]]
 		if at[2] >= 0 {
@@ -64,6 +73,9 @@ func (s *script) readMakefile(text *document.Fragment, runs bool) {
 			rewrites := rewritesFile.Match(line)
 			for _, word := range pathWord.FindAll(line, -1) {
 				name := path.Base(string(word))
+				if !r.mayChange[name] {
+					m.changers[name]++
+				}
 				r.mayChange[name] = true
 				if rewrites {
 					m.lastRewrite[name] = r.from
@@ -75,6 +87,41 @@ func (s *script) readMakefile(text *document.Fragment, runs bool) {
 	s.makefile, s.constants, s.filledFirst = m, nil, true
 	s.read(s.unescaped(text), 0, runs)
 	s.makefile, s.constants, s.filledFirst = nil, constants, false
+}
+
+// filesOfMacros returns [makefile.changedByMacro] for the text of a makefile.
+func filesOfMacros(text []byte) map[string]bool {
+	names := map[string]bool{}
+	for _, body := range macro.FindAll(text, maxCommands) {
+		if !changesFile.Match(body) {
+			continue
+		}
+		for _, word := range pathWord.FindAll(body, -1) {
+			name, _, _ := strings.Cut(path.Base(string(word)), ",")
+			names[strings.TrimRight(name, ")")] = true
+		}
+	}
+	return names
+}
+
+// skip records a command that may run other lines of the makefile.
+func (m *makefile) skip(command *document.Fragment) {
+	switch name := strings.TrimLeft(command.String(), "@+-"); {
+	case name == "make", name == "$(MAKE)", name == "${MAKE}":
+		m.makeAt = command.From
+	case strings.HasPrefix(name, "$"):
+		m.macroAt = command.From
+	}
+}
+
+// mayHaveChanged reports whether such a command may have changed a file since an offset. Writer may be nil.
+func (m *makefile) mayHaveChanged(file string, since link.Offset, writer *makeRule) bool {
+	name := path.Base(file)
+	others := m.changers[name]
+	if writer != nil && writer.mayChange[name] {
+		others--
+	}
+	return m.makeAt > since && others > 0 || m.macroAt > since && m.changedByMacro[strings.TrimRight(name, ")")]
 }
 
 // ruleAt returns the rule that contains an offset, nil if there is none.
@@ -93,13 +140,16 @@ var otherTarget = &branch{}
 const maxPrerequisites = 200
 
 // dependsOnTargets reports whether the file in a word may differ from what was read above it: the last change is by a rule
-// that need not run, or a prerequisite below changes it. Name is the path of the file.
+// that need not run, or a prerequisite below, a macro or $(MAKE) may change it. Name is the path of the file.
 func (s *script) dependsOnTargets(w *document.Fragment, name string) bool {
 	m := s.makefile
 	if m == nil {
 		return false
 	}
 	user, writer := m.ruleAt(s.cmd.offset()), m.ruleAt(s.writtenAt[name])
+	if since := s.writtenAt[name]; m.mayHaveChanged(name, since, writer) || m.mayHaveChanged(w.String(), since, writer) {
+		return true
+	}
 	if user == nil || user == writer {
 		return false
 	}

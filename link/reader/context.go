@@ -308,6 +308,9 @@ func (s *script) skip(cmd *shellCommand) {
 		return
 	}
 
+	if s.makefile != nil {
+		s.makefile.skip(words[0])
+	}
 	switch name := words[0].String(); {
 	case slices.Contains(printCommands, name):
 		s.printed = joinWords(words)

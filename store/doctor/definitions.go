@@ -136,6 +136,11 @@ func isPartlyRead(item *reader.Item) bool {
 	if c := item.Context(); c.Excerpt && c.Declared && !c.Guide { // a resource of Terraform with an override
 		return true
 	}
+	for _, config := range item.Request.Configs {
+		if isExpression(config.Name) { // it may be the name of any config
+			return true
+		}
+	}
 	return item.Unread() != "" || slices.ContainsFunc(item.Findings, func(f link.Finding) bool {
 		return f.Code == "defined-elsewhere" || f.Code.Malformed()
 	})

@@ -75,6 +75,11 @@ func TestPartlyReadDefinitionHasNoSteps(t *testing.T) {
 		"copy of an open file":               "cat > a <<E\n" + aclLines + "E\nTEST && echo acl.sync.enable=false >> a\ncp a link.config\nCREATE FILE",
 		"open file in one of two containers": "cat > a <<E\n" + aclLines + "E\nTEST && cat more >> a\nBASE\ndocker cp a west:/c\ndocker cp link.config east:/c\ndocker exec west CREATE --config /c",
 		"edited below a function":            "BASE\nmk() { CREATE FILE; }\nTEST && sed -i s/a/b/ link.config\nmk",
+		"replaced by a call":                 "w() { BASE; }\nBASE\nACLS\nw\nCREATE FILE",
+		"appended before the call":           "BASE\nmk() { CREATE FILE; }\nACLS\nmk",
+		"appended for the next round":        "BASE\nwhile TEST; do CREATE FILE && break; ACLS; done",
+		"variable among pairs":               `CREATE --config "acl.sync.ms=9000,$MORE"`,
+		"downloaded":                         "BASE\ncurl -fsSLo link.config \"$URL\"\nCREATE FILE",
 		"directive around a command":         "BASE\n{% if sync %}\nACLS\n{% endif %}\nCREATE FILE",
 		"directive around a flag":            "CREATE \\\n{% if sync %}\n --config acl.sync.enable=true \\\n{% endif %}\n --no-validate",
 		"directive in a body": "cat <<E | curl --json @- 'https://west/kafka/v3/clusters/lkc-west01/links?link_name=dr'\n" +
@@ -92,6 +97,11 @@ func TestPartlyReadDefinitionHasNoSteps(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestConfigWithAnUnknownNameHasNoSteps(t *testing.T) {
+	liveLink(t, map[string]string{"main.tf": moduleWith(`{"acl.sync.ms" = "9000", (var.name) = "5000"}`)})
+	wantNoSteps(t, "main.tf")
 }
 
 func TestOverriddenResourceHasNoSteps(t *testing.T) {
@@ -131,6 +141,7 @@ func TestWhollyReadDefinitionHasItsSteps(t *testing.T) {
 	for name, text := range map[string]string{
 		"main.tf: known merge":   moduleWith("merge({}, " + aclMap + ")"),
 		"here-document":          scriptWith(aclLines),
+		"calls in order":         "w() {\ncat > link.config <<E\n" + aclLines + "E\n}\nmk() { CREATE FILE; }\nmain() { w; mk; }\nmain",
 		"formats of tools":       "curl -w '%{http_code}' x\ndocker inspect -f '{{range .Mounts}}{{end}}' a\n" + scriptWith(aclLines),
 		"directive below":        scriptWith(aclLines) + "{% if verbose %}\necho done\n{% endif %}\n",
 		"play.yml: value":        playbookWith(aclLines + "acl.sync.ms={{ period }}\n"),
@@ -193,6 +204,9 @@ func TestLinesThatStayAreChecked(t *testing.T) {
 		"ci.yml: same condition":     "steps:\n  - if: inputs.up\n    run: BASE; WRONG\n  - if: inputs.up\n    run: CREATE FILE\n",
 		"play.yml: same condition":   "- tasks:\n    - shell: BASE; WRONG\n      when: up\n    - shell: CREATE FILE\n      when: up\n",
 		"Makefile: ifdef":            "link:\n\tBASE\n\tWRONG\nifdef SYNC\n\tACLS\nendif\n\tCREATE FILE\n",
+		"Makefile: make again":       "link:\n\tBASE\n\tWRONG\n\t$(MAKE) acls\n\tCREATE FILE\nacls:\n\tACLS\n",
+		"Makefile: function":         "link:\n\tBASE\n\tWRONG\n\t$(if $(SYNC),ACLS)\n\tCREATE FILE\n",
+		"Makefile: macro":            "define acls\nACLS\nendef\nlink:\n\tBASE\n\tWRONG\n\t$(acls)\n\tCREATE FILE\n",
 		"Makefile: all":              "all: config link\nconfig:\n\tBASE\n\tWRONG\nlink:\n\tCREATE FILE\nclean:\n\trm link.config\n",
 		"Makefile: optional targets": "config:\n\tBASE\n\tWRONG\na: config\n\tACLS\nb: config\n\tACLS\nlink: config\n\tCREATE FILE\n",
 	} {
@@ -220,23 +234,31 @@ func TestLinesOfAFileOnTheDiskStay(t *testing.T) {
 
 func TestLinesThatMayGoAreNotChecked(t *testing.T) {
 	for name, script := range map[string]string{
-		"edited":                   "BASE\nWRONG\nTEST && sed -i s/soon/9000/ link.config\nCREATE FILE",
-		"replaced":                 "BASE\nWRONG\nif TEST; then BASE; else ACLS; fi\nCREATE FILE",
-		"edited by a function":     "fill() { sed -i s/soon/9000/ link.config; }\nBASE\nWRONG\nTEST && fill\nCREATE FILE",
-		"edited between calls":     "w() { BASE; WRONG; }\nmk() { CREATE FILE; }\nif TEST; then w; sed -i s/soon/9000/ link.config; mk; fi",
-		"edited before the call":   "BASE\nWRONG\nTEST && ACLS\nmk() { CREATE FILE; }\nsed -i s/soon/9000/ link.config\nmk",
-		"replaced by a call":       "w() { BASE; }\necho acl.sync.ms=soon > link.config\nTEST && ACLS\nw\nCREATE FILE",
-		"replaced before a branch": "w() { BASE; }\necho acl.sync.ms=soon > link.config\nw\nTEST && ACLS\nCREATE FILE",
-		"half a line":              "printf acl.sync.ms= > link.config\nif TEST; then echo 5000 >> link.config; else echo 9000 >> link.config; fi\nCREATE FILE",
-		"exists on the disk":       "[ -f disk.config ] || echo acl.sync.ms=soon > disk.config\nCREATE --config disk.config",
-		"Makefile: alternatives":   "a:\n\tBASE\nb:\n\tBASE\n\tWRONG\nlink: a\n\tCREATE FILE\n",
-		"Makefile: edited below":   "all: a fill link\na:\n\tBASE\n\tWRONG\nlink:\n\tCREATE FILE\nfill:\n\tsed -i s/soon/9000/ link.config\n",
-		"substitution":             scriptWith("$(if TEST; then\n  echo \"acl.sync.ms=9000\"\nfi)\n"),
-		"substitution with case":   scriptWith("$(case $1 in\n  a) echo acl.sync.ms=9000;;\nesac)\n"),
-		"substitution as a value":  scriptWith("acl.sync.ms=$(if TEST; then\n  echo 9000\nfi)\n"),
-		"nested substitution":      scriptWith("$(TEST && echo \"acl.sync.ms=$(period)\")\n"),
-		"back quotes":              scriptWith("`if TEST; then\n  echo acl.sync.ms=9000\nfi`\n"),
-		"optional lines":           scriptWith("${SYNC:+acl.sync.ms=9000\nconsumer.offset.sync.ms=9000}\n"),
+		"edited":                     "BASE\nWRONG\nTEST && sed -i s/soon/9000/ link.config\nCREATE FILE",
+		"replaced":                   "BASE\nWRONG\nif TEST; then BASE; else ACLS; fi\nCREATE FILE",
+		"edited by a function":       "fill() { sed -i s/soon/9000/ link.config; }\nBASE\nWRONG\nTEST && fill\nCREATE FILE",
+		"edited between calls":       "w() { BASE; WRONG; }\nmk() { CREATE FILE; }\nif TEST; then w; sed -i s/soon/9000/ link.config; mk; fi",
+		"edited before the call":     "BASE\nWRONG\nTEST && ACLS\nmk() { CREATE FILE; }\nsed -i s/soon/9000/ link.config\nmk",
+		"replaced by a call":         "w() { BASE; }\necho acl.sync.ms=soon > link.config\nTEST && ACLS\nw\nCREATE FILE",
+		"replaced before a branch":   "w() { BASE; }\necho acl.sync.ms=soon > link.config\nw\nTEST && ACLS\nCREATE FILE",
+		"replaced by a later call":   "BASE\nw() { BASE; WRONG; }\nTEST && ACLS\nCREATE FILE\nw",
+		"appended by a later call":   "BASE\nTEST && ACLS\nw() { WRONG; }\nCREATE FILE\nw",
+		"replaced by an inner call":  "main() { w; }\nw() { BASE; }\nBASE\nWRONG\nTEST && ACLS\nmain\nCREATE FILE",
+		"replaced between functions": "BASE\nWRONG\nTEST && ACLS\nmk() { CREATE FILE; }\nw() { BASE; }\nw\nmk",
+		"replaced before the call":   "BASE\nWRONG\nmk() { TEST && ACLS; CREATE FILE; }\nBASE\nmk",
+		"replaced as an argument":    "w() { echo > \"$1\"; }\nBASE\nWRONG\nTEST && ACLS\nw link.config\nCREATE FILE",
+		"program after a branch":     "BASE\nWRONG\nTEST && ACLS\nperl -pi -e s/soon/9000/ link.config\nCREATE FILE",
+		"program before a branch":    "BASE\nWRONG\n./fill link.config\nTEST && ACLS\nCREATE FILE",
+		"half a line":                "printf acl.sync.ms= > link.config\nif TEST; then echo 5000 >> link.config; else echo 9000 >> link.config; fi\nCREATE FILE",
+		"exists on the disk":         "[ -f disk.config ] || echo acl.sync.ms=soon > disk.config\nCREATE --config disk.config",
+		"Makefile: alternatives":     "a:\n\tBASE\nb:\n\tBASE\n\tWRONG\nlink: a\n\tCREATE FILE\n",
+		"Makefile: edited below":     "all: a fill link\na:\n\tBASE\n\tWRONG\nlink:\n\tCREATE FILE\nfill:\n\tsed -i s/soon/9000/ link.config\n",
+		"substitution":               scriptWith("$(if TEST; then\n  echo \"acl.sync.ms=9000\"\nfi)\n"),
+		"substitution with case":     scriptWith("$(case $1 in\n  a) echo acl.sync.ms=9000;;\nesac)\n"),
+		"substitution as a value":    scriptWith("acl.sync.ms=$(if TEST; then\n  echo 9000\nfi)\n"),
+		"nested substitution":        scriptWith("$(TEST && echo \"acl.sync.ms=$(period)\")\n"),
+		"back quotes":                scriptWith("`if TEST; then\n  echo acl.sync.ms=9000\nfi`\n"),
+		"optional lines":             scriptWith("${SYNC:+acl.sync.ms=9000\nconsumer.offset.sync.ms=9000}\n"),
 	} {
 		t.Run(name, func(t *testing.T) { wantUnknownConfigs(t, fileOf(name), script) })
 	}
