@@ -277,7 +277,8 @@ func (c *Copier) noteCreation(ctx context.Context, t *localTopic) {
 // Expire calls trim, which applies the server's retention to a topic. It returns nil without that call for a missing
 // topic, and for a mirror topic that has the retention of its source: the Copier removes from such a topic what the
 // source has removed. A read-only mirror topic with a retention of its own is trimmed only while it is ACTIVE or
-// PAUSED, and no verb is under way.
+// PAUSED, and no verb is under way. The stored status decides, so an ACTIVE topic is also trimmed while the API shows
+// SOURCE_UNAVAILABLE.
 func (c *Copier) Expire(ctx context.Context, topic string, trim func() error) error {
 	return c.withTopic(ctx, topic, func(t *localTopic) error {
 		if info, _, err := c.describe(ctx, t); err != nil || !info.Exists {

@@ -71,6 +71,10 @@ type Log interface {
 	// end, which is beyond the last entry if the offsets between have no record. There may be no entry at all. Append
 	// may keep the entries. It gets all that has arrived for the partition, up to replica.fetch.max.bytes or one larger
 	// answer, so one sync for each call keeps up.
+	//
+	// After an error, such as a failed sync, the end that Describe returns must not include entries that are not
+	// durable. The Copier continues at that end, so those entries would count as copied, also in a promotion. Move the
+	// end only after the sync, move it back after the error, or let Describe fail.
 	Append(ctx context.Context, topic string, partition int, entries []Entry, end int64) error
 	// Trim removes the records below an offset, and makes it the start of the partition. A lower end moves up to it.
 	Trim(ctx context.Context, topic string, partition int, start int64) error
@@ -121,7 +125,8 @@ type MultiPartitionLog interface {
 	//
 	// The result is nil if all elements are durable. Otherwise it has one error for each element, in their order, which
 	// is nil for those that are durable. If a shared sync fails, return its error for every element. The Copier tries a
-	// partition with an error again later, and goes on with the others.
+	// partition with an error again later, and goes on with the others. As with Append, the end of a failed partition
+	// must not include entries that are not durable.
 	AppendPartitions(ctx context.Context, topic string, appends []PartitionAppend) []error
 }
 
