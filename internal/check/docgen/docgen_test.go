@@ -91,9 +91,9 @@ func ofControlPlane(file string, names ...string) func(*testing.T, *tree.Tree) s
 
 // rights is the table of the rights that a link needs.
 func rights(*testing.T, *tree.Tree) string {
-	table := "| right | for | what Kafka hides without it, with no error |\n|---|---|---|\n"
+	table := "| right | needed for |\n|---|---|\n"
 	for _, r := range doctor.Rights() {
-		table += "| " + r.Operation + " on " + r.ResourceType + " | " + r.For + " | " + r.Without + " |\n"
+		table += "| " + r.Operation + " on " + r.ResourceType + " | " + r.For + " |\n"
 	}
 	return table
 }
