@@ -389,6 +389,7 @@ func (d *duel) changeLog() {
 		}
 		d.inside(method, s, func() { l.cut(offset) })
 		l.leaderless, s.epoch, d.elected = false, 0, true
+		s.elections++
 	case n < 90:
 		if !isBeingFenced && len(s.logs) < 3 && w.SetPartitions(s.id, d.name, len(s.logs)+1) == nil {
 			d.note("%s adds a partition", s.id)

@@ -111,6 +111,9 @@ func (s realSource) Describe(ctx context.Context, request host.DescribeRequest) 
 
 		t := s.server.topics[query.Name]
 		t.Lock()
+		for p := range described.Leaders {
+			described.Leaders[p].Term += t.elections
+		}
 		for p, asked := range described.Epochs {
 			described.Epochs[p].Epoch = -1
 			if asked.Epoch >= 0 && !t.logs[p].leaderless {
@@ -134,13 +137,13 @@ func (s realSource) Read(ctx context.Context, request host.ReadRequest) (host.Re
 		}
 		reader.Unlock()
 	}
-	if awaited, err := s.server.Source().Read(ctx, request); len(awaited.Chunks) == 0 {
+	if awaited, err := s.readOwn(ctx, request); len(awaited.Chunks) == 0 {
 		return awaited, err
 	}
 
 	time.Sleep(duelLatency)
 	request.MaxWait = 0
-	answer, err := s.server.Source().Read(ctx, request)
+	answer, err := s.readOwn(ctx, request)
 	for i := range answer.Chunks {
 		chunk := &answer.Chunks[i]
 		span := request.Spans[chunk.Span]
@@ -157,6 +160,18 @@ func (s realSource) Read(ctx context.Context, request host.ReadRequest) (host.Re
 	return answer, err
 }
 
+// readOwn reads from the Copier, without the elections that Describe has added to its terms.
+func (s realSource) readOwn(ctx context.Context, request host.ReadRequest) (host.ReadAnswer, error) {
+	request.Spans = slices.Clone(request.Spans)
+	for i, span := range request.Spans {
+		t := s.server.topics[span.Topic]
+		t.Lock()
+		request.Spans[i].Leader.Term -= t.elections
+		t.Unlock()
+	}
+	return s.server.Source().Read(ctx, request)
+}
+
 // realTopic is a topic of a realServer.
 type realTopic struct {
 	// id is that of the topic and of its cluster.
@@ -167,6 +182,8 @@ type realTopic struct {
 	changed func(*realTopic, *store.WatchEvent)
 	// These are the configs of the topic.
 	compacted bool
+	// elections is part of the leaders' term, because the Copier does not see a cut inside Settle.
+	elections int64
 	retention time.Duration
 
 	*realShared
