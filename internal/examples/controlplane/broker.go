@@ -42,7 +42,7 @@ func (b *Broker) change(t fsm.Topic, edit func(records []string) []string) ([]in
 	return []int64{int64(len(log.records))}, nil
 }
 
-// Produce appends a producer's record. If a fence comes between the two steps, the second one fails.
+// Produce appends a producer's record. If the topic is fenced after LoadTopic, change rejects the old revision.
 func (b *Broker) Produce(ctx context.Context, topic, record string) error {
 	t, err := b.Table.LoadTopic(ctx, topic)
 	if err != nil {
