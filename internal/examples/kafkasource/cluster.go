@@ -32,9 +32,10 @@ func timeLeft(ctx context.Context) time.Duration {
 	return defaultTimeout
 }
 
-// brokerTimeout returns how long one broker may need for one of the requests of a call. Then another broker is asked, or
-// the offsets of its partitions are unknown. Under a quota, waiting is all that helps: a broker also answers the requests
-// that were given up.
+// brokerTimeout returns how long one broker may need for one of the requests of a call: a sixth of the time left,
+// raised to 4 seconds, but never more than half of the time left. Then another broker is asked, or the offsets of its
+// partitions are unknown. Under a quota, waiting is all that helps: a broker also answers the requests that were given
+// up.
 func (c *Cluster) brokerTimeout(ctx context.Context) time.Duration {
 	left := timeLeft(ctx)
 	if c.throttling.isOn() {

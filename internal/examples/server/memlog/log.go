@@ -151,7 +151,7 @@ func (l *Log) Read(_ context.Context, name string, partition int, from int64, ma
 	return entries, err
 }
 
-// Append stores the entries of the other cluster. The offsets between them and up to end stay without a record.
+// Append stores the entries of the other cluster. It sets the end offset, which may be beyond the last entry.
 func (l *Log) Append(_ context.Context, name string, partition int, entries []host.Entry, end int64) (err error) {
 	records := make([]Record, len(entries))
 	for i, e := range entries {
