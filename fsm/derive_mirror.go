@@ -79,6 +79,9 @@ type PeerView struct {
 // check that the topic belongs to this link. Ask the other cluster only for a creation, a reversal and a restore, or a
 // failover waits for a dead cluster.
 //
+// The function knows only the link's present prefix. So reject a change of cluster.link.prefix while [MirrorState.NeedsLink]
+// is true for a topic of the link.
+//
 // [Half.Fire] calls it and checks the link, so prefer that.
 func DeriveMirrorEvent(e MirrorEvent, s MirrorState, l HalfState, c HalfConfig, seen Observation) MirrorEvent {
 	peer := &seen.Peer

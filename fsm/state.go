@@ -89,7 +89,7 @@ type MirrorState struct {
 	// number has the valid data. The exception is a topic whose restore was withdrawn: it has the number 0, although it may
 	// have the newest records.
 	Sequence uint32
-	// Attempt identifies the latest reversal on both clusters, and becomes the Sequence when that reversal ends. No number is
+	// Attempt identifies the latest reversal on both clusters, and becomes the Sequence if that reversal succeeds. No number is
 	// used twice, even after an aborted reversal, so late messages are recognised. A restore sets Attempt to the Sequence of
 	// the peer's topic.
 	Attempt uint32
