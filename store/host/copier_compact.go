@@ -205,7 +205,7 @@ const skippedCleaningsPeriod = 10 * time.Minute
 func (f *feed) noteSkippedCleaning(ctx context.Context, topic string, cause error) {
 	r, g := f.reader, &f.compaction
 	r.mu.Lock()
-	now, linkName := r.now(), r.link.Name
+	now, l := r.now(), r.link
 	isDue := g.skippedSince != 0 && now.sub(g.skippedSince) >= skippedCleaningsPeriod
 	if g.skippedSince == 0 || isDue {
 		g.skippedSince = now
@@ -214,6 +214,6 @@ func (f *feed) noteSkippedCleaning(ctx context.Context, topic string, cause erro
 
 	if isDue {
 		r.all.logger.LogAttrs(ctx, slog.LevelWarn, "the cleanings of a compacted mirror topic have been skipped for ten minutes",
-			slog.String("link", linkName), slog.String("topic", topic), slog.Any("error", cause))
+			slog.String("link", l.Name), slog.String("topic", topic), slog.Any("error", r.all.withoutSecrets(cause, l)))
 	}
 }

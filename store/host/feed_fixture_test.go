@@ -14,8 +14,9 @@ import (
 func stillReader(t *testing.T) *linkReader {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
+	all := &linkReaders{ctx: ended, logger: slog.New(slog.DiscardHandler), withoutSecrets: func(err error, _ *store.Link) error { return err }}
 	return &linkReader{
-		all: &linkReaders{ctx: ended, logger: slog.New(slog.DiscardHandler)}, ctx: t.Context(), cancel: func() {},
+		all: all, ctx: t.Context(), cancel: func() {},
 		began: time.Now(), link: &store.Link{}, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{},
 		aloneTurns: make(chan struct{}, maxAlone),
 		limits: readLimits{

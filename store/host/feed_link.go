@@ -30,6 +30,8 @@ import (
 type linkReaders struct {
 	ctx    context.Context // the context of Run, because requests outlast the duty that caused them
 	logger *slog.Logger
+	// withoutSecrets removes the secrets of a link from an error for the logger.
+	withoutSecrets func(error, *store.Link) error
 
 	mu     sync.Mutex
 	byLink map[link.ID]*linkReader
@@ -198,7 +200,7 @@ func callSource[T any](ctx context.Context, r *linkReader, l *store.Link, timeou
 		if value := recover(); value != nil {
 			err = fmt.Errorf("host: panic: %v", value)
 			r.all.logger.LogAttrs(ctx, slog.LevelError, "a request to a source has panicked",
-				slog.Any("error", err), slog.String("link", l.Name), slog.String("stack", string(debug.Stack())))
+				slog.Any("error", r.all.withoutSecrets(err, l)), slog.String("link", l.Name), slog.String("stack", string(debug.Stack())))
 		}
 	}()
 

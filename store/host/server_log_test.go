@@ -277,3 +277,23 @@ func TestTheLogHasAKeyThatIsBack(t *testing.T) {
 		west.wantInfo("a missing key is back")
 	})
 }
+
+func TestTheLogHasThePanicOfASourceWithoutSecrets(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const secret = "correct-horse-battery"
+		var logged strings.Builder
+		east, west := newCopying(t, func(_, west *copying) {
+			west.logger = slog.New(slog.NewTextHandler(&logged, nil))
+			west.line.before(func(context.Context) error { panic(errors.New("no login with " + secret)) })
+		}, "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN",
+			"sasl.jaas.config", `org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="`+secret+`";`)
+		east.produce("t", 0, "a")
+		west.createMirrors("t")
+		settle()
+		west.stop()
+
+		if text := logged.String(); !strings.Contains(text, "has panicked") || strings.Contains(text, secret) {
+			t.Errorf("the log lacks the panic, or has the secret:\n%s", text)
+		}
+	})
+}
