@@ -129,7 +129,8 @@ func (server) Fetch(ctx context.Context, job *host.Job) error {
 
 func (s server) Dial(context.Context, store.Link) (store.Peer, error) { return s.east, nil }
 func (server) Topic(context.Context, string) (store.TopicInfo, error) { return store.TopicInfo{}, nil }
-func (server) Tasks() *host.Tasks                                     { return &host.Tasks{Own: link.TaskNames()} }
+
+func (server) Tasks() *host.Tasks { return &host.Tasks{Own: link.TaskNames()} }
 
 func check(t *testing.T, err error) {
 	t.Helper()
