@@ -52,11 +52,11 @@ func copiesPartitionsTogether(source, mirror log) []step {
 }
 
 // copiesGapsTogether copies a partition without a gap, one that is only a gap, one that ends with a gap, and one that
-// begins with a gap.
+// has a gap before each entry.
 func copiesGapsTogether(source, mirror log) []step {
 	j, k, tombstone := Entry{Key: "j", Record: "a"}, Entry{Key: "k", Record: "b"}, Entry{Key: "k", Tombstone: true}
-	produced := [sharedPartitions][]Entry{{j}, {k, tombstone}, {j, k, tombstone}, {k, k, k, k}}
-	kept := [sharedPartitions][]Entry{{j}, nil, {j}, {{Offset: 3, Key: "k", Record: "b"}}}
+	produced := [sharedPartitions][]Entry{{j}, {k, tombstone}, {j, k, tombstone}, {k, j, k, k}}
+	kept := [sharedPartitions][]Entry{{j}, nil, {j}, {{Offset: 1, Key: "j", Record: "a"}, {Offset: 3, Key: "k", Record: "b"}}}
 
 	steps := []step{source.createCompacted(24 * time.Hour), source.setPartitions(sharedPartitions)}
 	for p, entries := range produced {

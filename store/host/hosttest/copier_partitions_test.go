@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
@@ -18,7 +19,37 @@ type multiLog struct {
 }
 
 func openMultiLogs(fault string) Open {
-	return openCopiers(func(log fakeplane.Stored) host.Log { return multiLog{log, fault} })
+	open := openCopiers(func(log fakeplane.Stored) host.Log { return multiLog{log, fault} })
+	return func(ctx context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
+		east, west, err := open(ctx, eastCluster, westCluster)
+		for _, s := range []Server{east, west} {
+			s.(*copierServer).readsLastGaps = fault == "the end follows the last entry"
+		}
+		return east, west, err
+	}
+}
+
+// lastGapSource sends the gap at the end of a partition together with the entries before it. A Copier's own source sends
+// two chunks, which share an append only by chance.
+type lastGapSource struct{ host.Source }
+
+func (s lastGapSource) Read(ctx context.Context, request host.ReadRequest) (host.ReadAnswer, error) {
+	answer, err := s.Source.Read(ctx, request)
+	for i, chunk := range answer.Chunks {
+		if chunk.Next >= chunk.End {
+			continue
+		}
+		span := request.Spans[chunk.Span]
+		span.From = chunk.Next
+		rest, err := s.Source.Read(ctx, host.ReadRequest{Spans: []host.Span{span}, MaxBytes: request.MaxBytes})
+		if err != nil {
+			return host.ReadAnswer{}, err
+		}
+		if len(rest.Chunks) == 1 && len(rest.Chunks[0].Entries) == 0 {
+			answer.Chunks[i].Next = max(chunk.Next, rest.Chunks[0].Next)
+		}
+	}
+	return answer, err
 }
 
 func (l multiLog) AppendPartitions(ctx context.Context, topic string, appends []host.PartitionAppend) []error {

@@ -18,6 +18,8 @@ type copierServer struct {
 	*host.Copier
 	plain *logServer
 	other *copierServer
+	// readsLastGaps makes the server read the other one through a lastGapSource.
+	readsLastGaps bool
 }
 
 var (
@@ -53,6 +55,9 @@ func openCopiers(wrap func(fakeplane.Stored) host.Log) Open {
 
 func (s *copierServer) connect(context.Context, *store.Link) (host.Source, error) {
 	_, err := s.plain.connect()
+	if s.readsLastGaps {
+		return lastGapSource{s.other.Source()}, err
+	}
 	return s.other.Source(), err
 }
 

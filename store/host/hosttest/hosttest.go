@@ -48,6 +48,8 @@
 //     Without [Outages]: an error of the other cluster that is taken for the end of its log.
 //   - Without [Trimmer] and [Compactor]: an append, a truncation or a comparison that takes offsets for positions, a
 //     Fetch that stops before a gap at the end, a cut whose records stay hidden behind the end, and each breach of the rules that Trimmer lists.
+//   - An AppendPartitions that ignores an End beyond its last entry, if the source sends such a gap in a chunk of its own,
+//     as that of a Copier does.
 //   - An end that passes a record without a [host.Copier], or so briefly that no read meets it.
 //   - Wrong headers of records, an empty key that becomes none, offsets of records beyond 32 bits, and metadata of offsets
 //     that no read returns; a partition without a leader, and a retention that the server applies to a mirror topic by itself.
