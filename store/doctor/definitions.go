@@ -27,6 +27,8 @@ func Steps(l *listing.Listing, wanted []*reader.File, c fsm.Conditions) ([]Step,
 type definitions struct {
 	links   []*reader.Item
 	mirrors []*wantedMirror
+	// updates are the commands that change the configs of a link.
+	updates []*reader.Operation
 	// unnamed is set if there is also a link whose name is unknown.
 	unnamed bool
 	// unnamedIsPartlyRead is set if the configs of such a link were not all read.
@@ -141,9 +143,34 @@ func isPartlyRead(item *reader.Item) bool {
 			return true
 		}
 	}
-	return item.Unread() != "" || slices.ContainsFunc(item.Findings, func(f link.Finding) bool {
-		return f.Code == "defined-elsewhere" || f.Code.Malformed()
-	})
+	return item.Unread() != "" || slices.ContainsFunc(item.Findings, isAboutUnreadPart)
+}
+
+func isAboutUnreadPart(f link.Finding) bool {
+	return f.Code == "defined-elsewhere" || f.Code.Malformed()
+}
+
+// mayBeOverridden reports whether an update may give the link of a definition other configs on the listed cluster. The
+// order and the conditions of such commands are not worked out.
+func (p *planner) mayBeOverridden(item *reader.Item, updates []*reader.Operation) bool {
+	differs := func(change link.ConfigChange) bool {
+		value, isSet := item.Request.Value(change.Name)
+		if change.Operation == link.OperationDelete {
+			return isSet || isExpression(change.Name)
+		}
+		return !isSet || value != change.Value.Reveal()
+	}
+
+	for _, o := range updates {
+		half := claim{local: p.localOf(o.LocalCluster, o.Context()), link: item.Name}
+		if o.Link != item.Name && !isExpression(o.Link) || p.matchIDs(half) == identity.Different {
+			continue
+		}
+		if len(o.Changes) == 0 || slices.ContainsFunc(o.Findings, isAboutUnreadPart) || slices.ContainsFunc(o.Changes, differs) {
+			return true
+		}
+	}
+	return false
 }
 
 // partlyReadLinks returns the names of the links whose wanted configs were not all read. Tied has the definitions that are
@@ -193,6 +220,10 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 		cluster := p.localOf(o.LocalCluster, o.Context())
 		switch {
 		case o.ValidateOnly:
+		case o.Name == link.OpAlterConfig, o.Name == link.OpAlterConfigs, o.Name == link.OpResetConfig:
+			if !o.Context().Declared { // a plan of Terraform has the result in its definition
+				d.updates = append(d.updates, o)
+			}
 		case o.CreateMirror != nil:
 			r := *o.CreateMirror
 			// The value is set, but is not a number.
@@ -231,6 +262,12 @@ func (p *planner) planDefinitions(all *definitions) {
 			blocked[item.Name] = !exists
 		case exists && p.partlyRead[item.Name]:
 			p.add(codeUnresolved, validate.SeverityError, item.Name, "", "no config is compared or set: a part of the definition was not read, and may override the rest", cureUnread)
+		case !p.partlyRead[item.Name] && p.mayBeOverridden(item, all.updates):
+			p.partlyRead[item.Name] = true
+			blocked[item.Name] = !exists
+			p.add(codeUnresolved, validate.SeverityError, item.Name, "",
+				"the link is neither created nor changed: another command may change its configs, and was not read as a part of its definition",
+				"Put the wanted configs into the command that creates the link, and pass no file that updates them.")
 		case exists:
 			blocked[item.Name] = !p.planConfigs(item)
 		default:

@@ -99,6 +99,35 @@ func TestPartlyReadDefinitionHasNoSteps(t *testing.T) {
 	}
 }
 
+func TestUpdatedLinkHasNoSteps(t *testing.T) {
+	const update = "confluent kafka link configuration update "
+	for name, c := range map[string]struct {
+		command  string
+		hasSteps bool
+	}{
+		"another value":    {command: update + "dr --cluster lkc-west01 --config acl.sync.enable=false"},
+		"another config":   {command: update + "dr --cluster lkc-west01 --config mirror.start.offset.spec=latest"},
+		"an unread file":   {command: update + "dr --config missing.config"},
+		"an optional line": {command: "TEST && echo acl.sync.enable=false >> link.config\n" + update + "dr --config link.config"},
+		"an unknown link":  {command: update + `"$LINK" --config acl.sync.enable=false`},
+		"a reset":          {command: "curl -X DELETE https://west/kafka/v3/clusters/lkc-west01/links/dr/configs/acl.sync.enable"},
+		"the same file":    {command: update + "dr --cluster lkc-west01 --config link.config", hasSteps: true},
+		"another link":     {command: update + "other --cluster lkc-west01 --config acl.sync.enable=false", hasSteps: true},
+		"the other half":   {command: update + "dr --cluster lkc-east01 --config acl.sync.enable=false", hasSteps: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			liveLink(t, map[string]string{"link.sh": parts.Replace(scriptWith(aclLines) + c.command + "\n")})
+			if !c.hasSteps {
+				wantNoSteps(t, "link.sh")
+				return
+			}
+			if _, out, notes := call("plan", "--to", "link.sh", "--cluster", "lkc-west01", "now.json", "dr.json"); !strings.Contains(out, "set acl.") {
+				t.Errorf("the plan sets no config:\n%s%s", out, notes)
+			}
+		})
+	}
+}
+
 func TestConfigWithAnUnknownNameHasNoSteps(t *testing.T) {
 	liveLink(t, map[string]string{"main.tf": moduleWith(`{"acl.sync.ms" = "9000", (var.name) = "5000"}`)})
 	wantNoSteps(t, "main.tf")
