@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270101121213-ab392b5b3887
+	github.com/clusterlink-go/clusterlink v0.0.0-20270101134544-dcfda377e209
 	go.etcd.io/bbolt v1.5.0
 )
 
