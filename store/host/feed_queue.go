@@ -31,6 +31,8 @@ const (
 	// maxApart is the number of extra queues for each broker, which isolate the partitions that make a request slow or
 	// fail.
 	maxApart = 4
+	// comparedPerAnswer is the number of compared partitions for which an answer keeps room.
+	comparedPerAnswer = 64
 )
 
 // brokerQueues divides the partitions that a link reads from one broker into queues, so that one kind of partition does
@@ -326,7 +328,10 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 			next.Spans[i].MaxBytes = min(next.MaxBytes, limits.partitionBytes)
 		}
 		if c.maxBytes > 0 {
-			next.Spans[i].MaxBytes = min(int(c.maxBytes), partitionBytes)
+			// A comparison takes its few records in one read if the line is fast. The source would take parts for a backlog, and
+			// read them one after the other.
+			share := max(partitionBytes, next.MaxBytes/comparedPerAnswer)
+			next.Spans[i].MaxBytes = min(int(c.maxBytes), share, limits.partitionBytes)
 		}
 		if q.reader.isFull() && !c.feed.isUrgent {
 			next.Spans[i].MaxBytes = min(max(c.feed.spareBytes, leastBytes), partitionBytes)
