@@ -241,12 +241,15 @@ func (c *Cluster) checkKeyring(ctx context.Context) error {
 	if err := c.loadKeysAtStart(ctx); err != nil || len(c.sealer.atStart) > 0 {
 		return err
 	}
-	for _, err := range c.links(ctx, "") {
-		if err == nil {
+	for l, err := range c.links(ctx, "") {
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(l.Configs, mustSeal) {
 			c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "links were stored before a Keyring was set; their secrets can't be used until you call Reseal with TakeClear",
 				slog.String("cluster", c.id))
+			break
 		}
-		return err
 	}
 	return nil
 }

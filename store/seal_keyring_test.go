@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"log/slog"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -25,13 +26,28 @@ func TestIDsOfKeys(t *testing.T) {
 	}
 }
 
-func TestOpeningWarnsOfLinksFromBeforeTheKeyring(t *testing.T) {
-	for name, first := range map[string]store.Keyring{"unencrypted": nil, "sealed": newRing("1")} {
+func TestOpeningWarnsOfSecretsFromBeforeTheKeyring(t *testing.T) {
+	plain, withSecret := fromB(), fromB("ssl.truststore.password", "Zq-secret")
+	for name, c := range map[string]struct {
+		first       store.Keyring
+		links       []*link.CreateRequest
+		wantWarning bool
+	}{
+		"an unencrypted secret":   {nil, []*link.CreateRequest{withSecret}, true},
+		"only in the second link": {nil, []*link.CreateRequest{plain, withSecret}, true},
+		"a sealed secret":         {newRing("1"), []*link.CreateRequest{withSecret}, false},
+		"no secret, and no key":   {nil, []*link.CreateRequest{plain}, false},
+		"no secret to seal":       {newRing("1"), []*link.CreateRequest{plain}, false},
+	} {
 		t.Run(name, func(t *testing.T) {
 			r := &workRig{t: t, store: newBackend()}
-			secretTopic(t, r.store, first)
+			before := withAgreeable(t, r.store, c.first)
+			for i, request := range c.links {
+				r.check(before.CreateLink(t.Context(), "L"+strconv.Itoa(i), request, nil))
+			}
+
 			r.check(store.New("a", r.store, &store.Options{Keyring: newRing("1"), Logger: slog.New(slog.NewTextHandler(&r.log, nil))}))
-			wantValue(t, "a warning", r.log.has("before a Keyring was set"), first == nil)
+			wantValue(t, "a warning", r.log.has("before a Keyring was set"), c.wantWarning)
 		})
 	}
 }
