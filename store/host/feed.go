@@ -460,7 +460,7 @@ func (f *feed) statusLocked() feedStatus {
 		s.wantsCheck = s.wantsCheck || c.wantsCheck || len(c.waiting) > 0 && !f.isChecked(&c.waiting[0])
 		s.isReading = s.isReading || len(c.waiting) > 0 || c.problem == nil && c.next < c.end
 		if c.problem != nil && (s.problem == nil || errors.Is(s.problem, errOutdated)) {
-			s.problem = fmt.Errorf("partition %d of the source topic: %w", c.partition, c.problem)
+			s.problem = fmt.Errorf("partition %d: %w", c.partition, c.problem)
 		}
 	}
 	return s
