@@ -21,6 +21,8 @@ func (e *TransitionError) Answer(topic, linkName string) (status int, body link.
 }
 
 // Retryable reports whether the same event may be accepted a little later, when the host or the other cluster has gone on.
+// The result depends only on the code, and the cause may last: a restore gets peer-not-stopped both for a failover that has not
+// ended and for a deleted topic. So limit your retries, and then show the error.
 func (e *TransitionError) Retryable() bool { return answers[e.Code].retryable }
 
 // answer has the HTTP status and the error_code of a rejection.

@@ -147,7 +147,7 @@ func (h Half) FireLink(e LinkEvent, seen LinkObservation) (Half, error) {
 // Otherwise, let each fetch store the id of its source topic with the local log, and let your transport send the asking
 // topic's own id and stored source id. Pass true if either topic has the other's id as its source id. Both directions count,
 // because a topic that was reversed and paused has not fetched yet. If neither topic has ever fetched, pass false: the
-// restore would delete every record.
+// restore would delete every record. Let a fetch into an existing log make the same check before it stores the id.
 func (h Half) View(t Topic, readable, mirroredThis bool) PeerView {
 	view := PeerView{
 		Answered: true, Topic: t.State, Readable: readable,

@@ -60,10 +60,14 @@ type Brokers interface {
 	// It creates the log and its partitions where they are missing. caughtUp means that each partition durably has all
 	// records up to the source's end, and that this end was read during this call.
 	//
-	// If copying can never go on, return the error of [Failed]: with [link.MirrorSourceTopicIDChanged] if the source has
-	// another topic id, and with [link.MirrorUnexpectedTruncation] if its log is shorter. Read the local end before the
+	// If copying can never go on, return the error of [Failed]: with [link.MirrorSourceTopicIDChanged] if the source was
+	// replaced, and with [link.MirrorUnexpectedTruncation] if its log is shorter. Read the local end before the
 	// source's, or a concurrent Fetch makes the source look shorter. After any other error, Fetch is called again. Return such
 	// an error for a missing source, because a broker may only be late to learn of it.
+	//
+	// To notice a replaced source, store its topic id with the log, as the log's source id. Only a Fetch that creates the
+	// log may accept any source. For an existing log, one of the two topics must have the other's id as its source id.
+	// Check both directions, because a former source topic has no source id, or an old one, until its first Fetch.
 	//
 	// loss is usually empty, which leaves t.Loss as it is. If the source has removed records before they were copied, stop
 	// before the gap and return [link.LossProved]. Append past a gap only if t.Loss is LossProved already: then the loss
@@ -84,7 +88,8 @@ type Brokers interface {
 
 	// StopMirroring is called for a failover or the forced deletion of a link, and must not call the other cluster. It
 	// gives every partition t.Revision, so that no earlier Fetch can append. It then lowers consumer offsets that are
-	// beyond the ends of the log, and returns those ends. If no Fetch has created the log yet, it creates an empty one.
+	// beyond the ends of the log, and returns those ends. If no Fetch has created the log yet, it creates an empty one, with
+	// at least one partition.
 	StopMirroring(ctx context.Context, t fsm.Topic) (ends []int64, err error)
 
 	// Fence makes the end of the log final, before a reversal or a restore turns a writable topic into a mirror topic. It

@@ -52,8 +52,9 @@ func (w *Worker) CreateMirror(ctx context.Context, linkName, source string) (fsm
 }
 
 // Request applies one of the API's seven verbs to a topic, and returns the stored topic. A pause and a resume take effect
-// at once. The other verbs leave a pending status, which [Worker.Work] ends. While the link is paused, all of those but
-// the failover wait, and their topics stay read-only.
+// at once. The other verbs leave a pending status, which [Worker.Work] ends. While this cluster's half of the link is
+// paused, those verbs wait, and their topics stay read-only. There are two exceptions: a failover ends, and a topic in
+// PENDING_RESTORE is truncated.
 //
 // Request [link.TruncateAndRestore] on the cluster of the former source topic, and every other verb on that of the mirror
 // topic. A promotion and a failover leave the source topic writable too, so stop its producers yourself. A restore deletes
@@ -158,6 +159,10 @@ func (w *Worker) Receive(ctx context.Context, m Message) error {
 // writable as it is, so both clusters may then accept producers. Offer force to operators: nothing else frees the source
 // topic of a reversal whose other cluster is dead. It also frees a topic whose restore waits. DeleteLink never calls the
 // other cluster.
+//
+// A forced deletion stores the writable status before it calls [Brokers].StopMirroring, so that failing brokers keep no
+// topic read-only. Until that call has succeeded, a late Fetch can still append to a topic that no producer has written
+// to, and consumer offsets can be beyond its end. Only DeleteLink repeats that call, and [Worker.Work] does not.
 func (w *Worker) DeleteLink(ctx context.Context, linkName string, force bool) error {
 	return retryConflicts(func() error {
 		h, err := w.loadLink(ctx, linkName)
@@ -223,12 +228,15 @@ func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 // shows that. While a verb waits, Work stores one of these reasons in [fsm.MirrorState].Transition:
 //
 //   - [link.TaskRemoteLinkNotFound]: the other cluster has no half of the link.
-//   - [link.TaskRemoteMirrorNotFound]: the other cluster no longer has the topic that the verb needs.
+//   - [link.TaskRemoteMirrorNotFound]: the other cluster no longer has the topic that the verb needs, or lacks one of
+//     its partitions.
 //   - [link.TaskInvalidRequest]: the other cluster has rejected the reversal, or a loss holds up the promotion.
 //   - [link.TaskConsumerGroupInUse]: a consumer group is active on this cluster.
 //   - [link.TaskInternalError]: a call of the [Peer], or of the [Brokers] other than Fence, has failed.
 //   - [link.TaskErrorUnknown]: Fence has not succeeded yet, the link is not ACTIVE, or a reversal is simply under way.
 //     Alert if this reason lasts; the error of Work has the cause.
+//
+// The source topic of a reversal gets no reason for what happens on the other cluster, so look at the mirror topic there.
 //
 // With any reason, a pause of the mirror topic gives a reversal up. A loss gives it up without a request: the mirror topic
 // is then ACTIVE again, and its Loss is set.
