@@ -146,7 +146,8 @@ func (h *Host) Monitor() *Monitor { return &h.monitor }
 // If the process was suspended or cut off from the store, Run resumes by itself.
 //
 // After [store.ErrPeerUnreachable] or [store.ErrPeerRefused], all topics of the link share one back-off and one
-// warning. One topic at a time tries again, and the others follow when it succeeds.
+// warning. One topic at a time tries again, and the others follow when it succeeds. Each task of the link has
+// warnings of its own.
 func (h *Host) Run(ctx context.Context, opts *Options) error {
 	var o Options
 	if opts != nil {
