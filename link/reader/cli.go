@@ -67,7 +67,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 		}
 	}
 	c.context.place(c.target())
-	c.context.Named = c.named()
+	c.context.Named, c.context.isNamedBySelection = c.named(), c.confluentCLI
 	c.intend()
 	return c
 }
@@ -243,9 +243,12 @@ func (s *script) unread(w *document.Fragment, what string) link.Finding {
 	case s.hiddenBy[slot{file, true}] != nil, s.hiddenBy[slot{name: strings.Trim(name, "${}")}] != nil:
 		detail = " is unknown: the script changes " + name + " under a condition"
 		cure = "To have all of it checked, write it without a condition, or check the result of a run."
+	case s.isPartlyKnown(name) && s.makefile != nil && s.makefile.byTarget[name] != nil:
+		detail = " is unknown: " + name + " is a target, and make may skip its recipe and keep a file with other lines"
+		cure = "To have all of it checked, write the file in a target of another name, and make that the prerequisite."
 	case s.isPartlyKnown(name):
 		detail = " is unknown: some lines of " + name + " are written here, but not what it held before or gets from other commands"
-		cure = "To have all of it checked, write the whole file in one place, with > instead of >>."
+		cure = "To have all of it checked, begin the file with >, write it only under this name, and pass it to no other program."
 	case !strings.HasPrefix(name, "$") && s.visitOf(s.path(name)) != 0:
 		cure = `A change of the folder is not followed. To have the file checked, give its path from the script's folder, as in "$(dirname "$0")/PATH", or put its text in the script as a here-document.`
 	case !strings.HasPrefix(name, "$"):

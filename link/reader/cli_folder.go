@@ -18,12 +18,15 @@ type whereabouts struct {
 	writes map[string]fileWrite
 	// guessed is set if the current command has read a file that may be another one than it gets.
 	guessed bool
+	// guessedFile is the [Context.GuessedFile] of the current command.
+	guessedFile string
 }
 
 // fileWrite has the visit that the path of a written file is relative to, and whether its text is from a guessed file.
 type fileWrite struct {
-	visit   int
-	guessed bool
+	visit       int
+	guessed     bool
+	guessedFile string
 }
 
 // moved reports whether the script may be in another folder than its own.

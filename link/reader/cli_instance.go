@@ -112,7 +112,7 @@ func (s *script) addInstances(body []*shellCommand, whole *shellCommand, values 
 		}
 
 		before := len(run.items)
-		run.cmd, run.guessed = cmd, false
+		run.cmd, run.guessed, run.guessedFile = cmd, false, ""
 		run.enter(cmd.enters...)
 		run.follow(cmd)
 		if len(cmd.words) > 0 {

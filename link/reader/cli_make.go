@@ -84,6 +84,10 @@ func (s *script) readMakefile(text *document.Fragment, runs bool) {
 		}
 	}
 
+	for _, definition := range makeVariable.FindAllSubmatch(text.Text, maxCommands) {
+		s.showValue(string(definition[1]), string(bytes.TrimSpace(definition[2])))
+	}
+
 	s.makefile, s.constants, s.filledFirst = m, nil, true
 	s.read(s.unescaped(text), 0, runs)
 	s.makefile, s.constants, s.filledFirst = nil, constants, false

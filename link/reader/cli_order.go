@@ -55,38 +55,77 @@ func (v fileVersion) hasLinesOf(read fileVersion) bool {
 
 // callOrder visits the commands of a text in the order of the calls.
 type callOrder struct {
-	script *script
-	// asRead has the version that each reading command was read with, and now the current version of each file.
-	asRead map[*fileAccess]fileVersion
-	now    map[string]fileVersion
+	// each gets a command at each of its runs, and whether the command or a call that leads to it may be skipped.
+	each func(cmd *shellCommand, mayBeSkipped bool)
 	// functionOf has the innermost definition around each command, and functions the definitions that were visited.
 	functionOf map[*shellCommand]*shellCommand
 	functions  map[string]*shellCommand
 	isRunning  map[*shellCommand]bool
-	hasRun     map[*fileAccess]bool
 	stepsLeft  int
 }
 
-// stepsPerCommand limits the work of a [callOrder]. Beyond it, no file counts as wholly read.
+// stepsPerCommand limits the work of a [callOrder]. Beyond it, no file counts as wholly read, and no cluster as selected.
 const stepsPerCommand = 200
 
-// forgetOtherVersions makes the configs unknown that the calls and loops among the commands may change.
-func (s *script) forgetOtherVersions(commands []*shellCommand) {
-	if !slices.ContainsFunc(commands, func(cmd *shellCommand) bool { return cmd.runsLater && len(cmd.accesses) > 0 }) {
-		return
-	}
-	o := callOrder{
-		script: s, asRead: map[*fileAccess]fileVersion{}, now: map[string]fileVersion{},
+func newCallOrder(commands []*shellCommand) *callOrder {
+	o := &callOrder{
 		functionOf: map[*shellCommand]*shellCommand{}, functions: map[string]*shellCommand{},
-		isRunning: map[*shellCommand]bool{}, hasRun: map[*fileAccess]bool{}, stepsLeft: stepsPerCommand * len(commands),
+		isRunning: map[*shellCommand]bool{}, stepsLeft: stepsPerCommand * len(commands),
 	}
-	var reads []*fileAccess
 	for _, cmd := range commands {
 		for _, inner := range cmd.group {
 			if cmd.function != "" && o.functionOf[inner] == nil {
 				o.functionOf[inner] = cmd
 			}
 		}
+	}
+	return o
+}
+
+// visit follows the commands of a function, or those outside all functions if that is nil.
+func (o *callOrder) visit(commands []*shellCommand, function *shellCommand, mayBeSkipped bool) {
+	for _, cmd := range commands {
+		if o.stepsLeft -= 1 + len(cmd.accesses); o.stepsLeft < 0 {
+			return
+		}
+		if o.functionOf[cmd] != function {
+			continue
+		}
+		switch called := o.functions[cmd.name()]; {
+		case cmd.function != "":
+			o.functions[cmd.function] = cmd
+		case cmd.isLoop: // the second round
+			o.visit(cmd.group, function, true)
+		case called != nil && !o.isRunning[called]:
+			o.isRunning[called] = true
+			o.visit(called.group, called, mayBeSkipped || cmd.isConditional)
+			o.isRunning[called] = false
+		}
+		o.each(cmd, mayBeSkipped || cmd.isConditional)
+	}
+}
+
+// versionOrder follows the versions of the files in the order of the calls.
+type versionOrder struct {
+	*callOrder
+	script *script
+	// asRead has the version that each reading command was read with, and now the current version of each file.
+	asRead map[*fileAccess]fileVersion
+	now    map[string]fileVersion
+	hasRun map[*fileAccess]bool
+}
+
+// forgetOtherVersions makes the configs unknown that the calls and loops among the commands may change.
+func (s *script) forgetOtherVersions(commands []*shellCommand) {
+	if !slices.ContainsFunc(commands, func(cmd *shellCommand) bool { return cmd.runsLater && len(cmd.accesses) > 0 }) {
+		return
+	}
+	o := versionOrder{
+		callOrder: newCallOrder(commands), script: s,
+		asRead: map[*fileAccess]fileVersion{}, now: map[string]fileVersion{}, hasRun: map[*fileAccess]bool{},
+	}
+	var reads []*fileAccess
+	for _, cmd := range commands {
 		for _, a := range cmd.accesses {
 			if !a.reads {
 				o.now[a.name] = o.now[a.name].after(a)
@@ -101,7 +140,8 @@ func (s *script) forgetOtherVersions(commands []*shellCommand) {
 	}
 
 	clear(o.now)
-	o.visit(commands, nil)
+	o.each = o.followAccesses
+	o.visit(commands, nil, false)
 	if o.stepsLeft < 0 {
 		for _, a := range reads {
 			s.items[a.item].markChangedByCall(a.name)
@@ -109,37 +149,18 @@ func (s *script) forgetOtherVersions(commands []*shellCommand) {
 	}
 }
 
-// visit follows the commands of a function, or those outside all functions if that is nil.
-func (o *callOrder) visit(commands []*shellCommand, function *shellCommand) {
-	for _, cmd := range commands {
-		if o.stepsLeft -= 1 + len(cmd.accesses); o.stepsLeft < 0 {
-			return
-		}
-		if o.functionOf[cmd] != function {
-			continue
-		}
-		switch called := o.functions[cmd.name()]; {
-		case cmd.function != "":
-			o.functions[cmd.function] = cmd
-		case cmd.isLoop: // the second round
-			o.visit(cmd.group, function)
-		case called != nil && !o.isRunning[called]:
-			o.isRunning[called] = true
-			o.visit(called.group, called)
-			o.isRunning[called] = false
-		}
-		for _, a := range cmd.accesses {
-			if !a.reads {
-				o.now[a.name] = o.now[a.name].after(a)
-			} else if a.item >= 0 {
-				o.compare(a)
-			}
+func (o *versionOrder) followAccesses(cmd *shellCommand, _ bool) {
+	for _, a := range cmd.accesses {
+		if !a.reads {
+			o.now[a.name] = o.now[a.name].after(a)
+		} else if a.item >= 0 {
+			o.compare(a)
 		}
 	}
 }
 
 // compare forgets a link whose first creation lacks lines that were read. After any other difference, they are still checked.
-func (o *callOrder) compare(a *fileAccess) {
+func (o *versionOrder) compare(a *fileAccess) {
 	item, read, now := &o.script.items[a.item], o.asRead[a], o.now[a.name]
 	isFirst := !o.hasRun[a]
 	o.hasRun[a] = true

@@ -16,6 +16,7 @@ func (s *script) follow(cmd *shellCommand) {
 	s.budget.dollars.addCommand(cmd, s.assigned)
 	if cmd.loopVariable != "" {
 		s.set(cmd.loopVariable, nil)
+		s.enterLoop(cmd)
 	}
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
@@ -159,6 +160,7 @@ func (s *script) survey(commands []*shellCommand) {
 			s.isDefined[name.String()] = true
 		}
 
+		s.surveyTargets(cmd)
 		s.isCalled[cmd.name()] = s.isCalled[cmd.name()] || !cmd.isConditional
 		s.assignments[cmd.loopVariable]++
 		for _, name := range inputVariables(cmd.words) {

@@ -64,6 +64,9 @@ type Context struct {
 	// FileGuessed is set if the command that creates a link may get another file than the one that was read, because the
 	// script has changed its folder or moved files.
 	FileGuessed bool
+	// GuessedFile names the file that was read if FileGuessed is set, or if a file has only the name in common with the
+	// path in the command. It is empty if the files of the command are certain.
+	GuessedFile string
 	// Links are, for a mirror topic of a Terraform module, the links in all files of the module that have the name
 	// of its link. They must not be changed.
 	Links []*Item
@@ -96,6 +99,14 @@ type context struct {
 	placed bool
 	// selectedAt is the offset of the command that has selected the intended cluster, if any.
 	selectedAt link.Offset
+	// isNamedBySelection is set if Named is from "confluent kafka cluster use".
+	isNamedBySelection bool
+}
+
+func (c *context) nameSelected(name string) {
+	if c.isNamedBySelection {
+		c.Named = name
+	}
 }
 
 func (c *context) place(cluster string) { c.Cluster, c.placed = cluster, true }

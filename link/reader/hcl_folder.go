@@ -1,7 +1,9 @@
 package reader
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"io/fs"
 	"maps"
 	"path"
@@ -194,7 +196,7 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 		w.calls++
 		created := (&hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}).isCreated(c.Block)
 		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls, root: caller.root}
-		if created {
+		if created && !caller.overridden["module."+strings.Join(c.Labels, ".")] {
 			s.called, s.values = true, map[string]value{}
 			s.call, s.caller = c.fileBlock, caller
 			for name, a := range c.Body.Attributes {
@@ -294,18 +296,25 @@ func (w *workspace) parseAll(dir string) (files []*hclFile) {
 	return files
 }
 
-// inputs returns the values in the files of variables that Terraform reads by itself. Later files override earlier ones.
+// inputs returns the values in the files of variables that Terraform reads by itself. Later files override earlier ones,
+// so a file that can't be read makes the values before it unknown.
 func (w *workspace) inputs(dir string) map[string]value {
 	values := map[string]value{}
 	names := []string{path.Join(dir, "terraform.tfvars"), path.Join(dir, "terraform.tfvars.json")}
 	for _, name := range append(names, w.list(dir, ".auto.tfvars", ".auto.tfvars.json")...) {
 		text := w.readFile(name)
 		if text == nil {
+			if w.hasContent(name) {
+				clear(values)
+			}
 			continue
 		}
 
 		if isJSON(text) {
-			root, _ := parseJSON(text) // Terraform reports a malformed file; here its values stay unknown
+			root, bad := parseJSON(text)
+			if bad != nil {
+				clear(values)
+			}
 			for _, f := range cmp.Or(root, &document.Node{}).Fields {
 				values[f.Name] = value{file: &hclFile{name: name}, node: f.Value}
 			}
@@ -313,11 +322,31 @@ func (w *workspace) inputs(dir string) map[string]value {
 			for key, a := range f.top.Attributes {
 				values[key] = value{file: f, expr: a.Expr}
 			}
-		} else if checkHCLBounds(text) != nil {
-			w.tooLong[dir] = name
+		} else {
+			clear(values)
+			if checkHCLBounds(text) != nil {
+				w.tooLong[dir] = name
+			}
 		}
 	}
 	return values
+}
+
+// hasContent reports whether a file may exist and be more than blanks.
+func (w *workspace) hasContent(name string) bool {
+	if w.folder == nil {
+		return false
+	}
+
+	info, err := fs.Stat(w.folder, name)
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	if !info.Mode().IsRegular() || info.Size() > link.MaxBytes {
+		return !info.IsDir()
+	}
+	data, err := fs.ReadFile(w.folder, name)
+	return err != nil || len(bytes.TrimSpace(data)) > 0
 }
 
 // list returns the paths of the files in a directory with one of the endings, in order.

@@ -27,7 +27,7 @@ type module struct {
 	// variables are the declarations of variables, inputs their values in the files of variables.
 	variables map[string]fileBlock
 	inputs    map[string]value
-	// overridden has the resources that a file of overrides changes.
+	// overridden has the references to the resources, local values, variables and calls that a file of overrides changes.
 	overridden map[string]bool
 	// resources has the resources by TYPE.NAME, and clusterSources the data sources of Kafka clusters by their names.
 	resources, clusterSources map[string]fileBlock
@@ -58,9 +58,9 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 		}
 		for _, b := range f.resources("") {
 			m.resources[resourceOf(b)] = fileBlock{b, f}
-			if isOverride(f) {
-				m.overridden[resourceOf(b)] = true
-			}
+		}
+		if isOverride(f) {
+			m.addOverrides(f)
 		}
 		for _, b := range f.blocks("data") {
 			m.addClusterSource(fileBlock{b, f})
@@ -71,6 +71,22 @@ func newModule(files []*hclFile, inputs map[string]value) *module {
 	}
 	m.labels["local"] = slices.Sorted(maps.Keys(m.locals))
 	return m
+}
+
+// addOverrides records what a file of overrides changes.
+func (m *module) addOverrides(f *hclFile) {
+	for _, b := range f.resources("") {
+		m.overridden[resourceOf(b)] = true
+	}
+	for name := range f.locals {
+		m.overridden["local."+name] = true
+	}
+	for _, b := range f.blocks("variable") {
+		m.overridden["var."+strings.Join(b.Labels, ".")] = true
+	}
+	for _, b := range f.blocks("module") {
+		m.overridden["module."+strings.Join(b.Labels, ".")] = true
+	}
 }
 
 // declare records a block if it is a variable, a resource or a data source.

@@ -47,7 +47,8 @@ const maxLocals = 20
 // lookUp returns what local.NAME or var.NAME stands for. It is not certain if it is the default of a variable that
 // may get another value.
 func (h *hclReader) lookUp(kind, name string) (v value, certain bool) {
-	if kind == "local" {
+	isOverridden := h.scope.overridden[kind+"."+name]
+	if kind == "local" && !isOverridden {
 		file := h.hclFile
 		if file.locals[name] == nil {
 			file = cmp.Or(h.scope.locals[name], file)
@@ -62,7 +63,7 @@ func (h *hclReader) lookUp(kind, name string) (v value, certain bool) {
 	if given, isGiven := h.scope.values[name]; isGiven && (!isDeclared || declared.Body.Attributes["sensitive"] == nil) {
 		given.scope = cmp.Or(given.scope, h.scope.unbound())
 		return given, true
-	} else if isGiven || !isDeclared || declared.Body.Attributes["default"] == nil {
+	} else if isGiven || isOverridden || !isDeclared || declared.Body.Attributes["default"] == nil {
 		return value{}, false
 	}
 	return value{file: declared.file, scope: h.scope, expr: declared.Body.Attributes["default"].Expr}, h.scope.called

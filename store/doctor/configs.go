@@ -33,6 +33,11 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		p.add(codeWhichCluster, validate.SeverityInfo, item.Name, "", fmt.Sprintf("no listing names its cluster, so it is compared with the definition for cluster %s, where the commands go", assumed),
 			"Add --cluster with the id of the listed cluster.")
 	}
+	for _, name := range []string{prefixKey, prefixCopyKey, startKey} {
+		if value, _ := item.Request.Value(name); text.Unresolved(value) {
+			p.creationWaitsFor[item.Name] = name
+		}
+	}
 	existing, unnamed := p.configsOf(item.Name)
 	if len(existing) == 0 {
 		p.reportUnlistedConfigs(item, unnamed)
@@ -443,7 +448,7 @@ func (p *planner) checkMirrorSettings(m *mirror) bool {
 	}
 	if name := p.creationWaitsFor[m.link]; name != "" {
 		p.add(codeUnresolved, validate.SeverityError, m.link, m.topic, "the mirror topic is not created: it depends on "+name+" of its link, which does not get its wanted value",
-			"Correct that config in the definition of the link.")
+			"Correct that config in the definition of the link, or fill in its value.")
 		return false
 	}
 

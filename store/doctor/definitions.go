@@ -273,6 +273,10 @@ func (p *planner) planDefinitions(all *definitions) {
 		default:
 			blocked[item.Name] = !p.planCreation(item)
 		}
+		if file := item.Context().GuessedFile; file != "" && !p.partlyRead[item.Name] {
+			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", "the wanted configs are from "+file+", which is a guess: the command may get another file",
+				`Check that it is the right file. To be certain, pass that file with --link, or give its path in the script as "$(dirname "$0")/PATH".`)
+		}
 	}
 	p.planMirrors(d.mirrors, prefixes, blocked)
 

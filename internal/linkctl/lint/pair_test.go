@@ -143,7 +143,8 @@ func TestHalvesAfterChangeOfFolder(t *testing.T) {
 		"after a subshell":          {"(cd riga\n" + write + oslo + ")\n" + riga, ""},
 		"moved here":                {oslo + "mv riga/link.config .\n" + riga, ""},
 		"copied here":               {oslo + "cp riga/link.config .\n" + riga, ""},
-		"moved by a pattern":        {oslo + "mv riga/* .\n" + riga, guessed},
+		"moved by a pattern":        {oslo + "mv riga/* .\n" + riga, ""},
+		"moved by another pattern":  {oslo + "mv riga/*.pem .\n" + riga, guessed},
 		"the only file of its name": {only(oslo + "cd \"$DIR\"\n" + riga), guessed},
 		"a copy of a guessed file":  {"cd \"$DIR\"\ncp only.config link.config\n" + oslo + riga, guessed},
 	} {
