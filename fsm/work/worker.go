@@ -236,7 +236,7 @@ func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 //   - [link.TaskErrorUnknown]: Fence has not succeeded yet, the link is not ACTIVE, or a reversal is simply under way.
 //     Alert if this reason lasts; the error of Work has the cause.
 //
-// The source topic of a reversal gets no reason for what happens on the other cluster, so look at the mirror topic there.
+// The source topic of a reversal does not show why the mirror topic waits, so look at that topic on the other cluster.
 //
 // With any reason, a pause of the mirror topic gives a reversal up. A loss gives it up without a request: the mirror topic
 // is then ACTIVE again, and its Loss is set.

@@ -136,7 +136,8 @@ func (h *Host) Monitor() *Monitor { return &h.monitor }
 //     first after 2 seconds, and then at least every 15 seconds.
 //   - It audits the links: it looks for topics about whose roles the two clusters disagree, as after loading an old
 //     backup. It rechecks such topics every 10 seconds, and the reversed ones among up to 128 further STOPPED topics
-//     every minute. A disagreement in that sample starts a full audit.
+//     every minute. A disagreement in that sample starts a full audit. An audit asks about 32 topics at a time, or
+//     about [Options].Concurrency topics if that is lower.
 //   - It turns on batched commits, unless [store.Options].MaxBatch is 1. Events of [store.Cluster.Watch] can then share
 //     a revision; see [store.WatchEvent].
 //
