@@ -249,6 +249,8 @@ func (s *script) unread(w *document.Fragment, what string) link.Finding {
 	case s.isPartlyKnown(name):
 		detail = " is unknown: some lines of " + name + " are written here, but not what it held before or gets from other commands"
 		cure = "To have all of it checked, begin the file with >, write it only under this name, and pass it to no other program."
+	case s.rewrites[file] > 1 && s.files[file] == nil:
+		cure = "A later command may edit or replace the file. To have it checked, write its final text in one place, or check the result of a run."
 	case !strings.HasPrefix(name, "$") && s.visitOf(s.path(name)) != 0:
 		cure = `A change of the folder is not followed. To have the file checked, give its path from the script's folder, as in "$(dirname "$0")/PATH", or put its text in the script as a here-document.`
 	case !strings.HasPrefix(name, "$"):

@@ -73,6 +73,13 @@ func TestPlaceholderThatAnEditMayReplaceIsNotChecked(t *testing.T) {
 	}
 }
 
+func TestHintNamesAnEditAsTheReason(t *testing.T) {
+	_, out, _ := callWith(parts.Replace("BASE\nsed -i s/3/4/ *.config\nCREATE FILE"), "check", "-v", "--input", "cli", "-")
+	if !strings.Contains(out, "A later command may edit or replace the file") {
+		t.Errorf("want the reason:\n%s", out)
+	}
+}
+
 func TestFileTargetOfMakeHasNoStepsAndSaysWhy(t *testing.T) {
 	liveLink(t, map[string]string{"Makefile": parts.Replace("link.config:\n\tBASE\n\tACLS\nlink: link.config\n\tCREATE FILE\n")})
 	wantNoSteps(t, "Makefile")
