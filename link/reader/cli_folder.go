@@ -14,6 +14,8 @@ type whereabouts struct {
 	visit, visits int
 	// shuffledAt is the offset of the last command that may have replaced files that it does not name.
 	shuffledAt link.Offset
+	// copiedAt has the offset of the last copy of something unknown, which may be a folder, to each path.
+	copiedAt map[string]link.Offset
 	// writes has the last write to each path.
 	writes map[string]fileWrite
 	// guessed is set if the current command has read a file that may be another one than it gets.
@@ -27,6 +29,16 @@ type fileWrite struct {
 	visit       int
 	guessed     bool
 	guessedFile string
+}
+
+// isInCopiedFolder reports whether the copy of a folder may have replaced a file since it was written.
+func (s *script) isInCopiedFolder(name string) bool {
+	for inner, folder := name, path.Dir(name); folder != inner; inner, folder = folder, path.Dir(folder) {
+		if s.copiedAt[folder] > s.writtenAt[name] {
+			return true
+		}
+	}
+	return false
 }
 
 // moved reports whether the script may be in another folder than its own.

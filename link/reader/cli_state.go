@@ -20,6 +20,7 @@ func (s *script) follow(cmd *shellCommand) {
 	}
 	if len(cmd.words) > 0 {
 		s.assign(cmd)
+		s.followValues(cmd)
 		s.followBuiltin(cmd)
 		s.followCall(cmd.name())
 		s.history.addCommand(cmd)

@@ -27,7 +27,10 @@ type targets struct {
 // maxTargetSteps limits [targets.targetSteps]. Beyond it, no file counts as read.
 const maxTargetSteps = 1_000_000
 
-// anyFolder begins a pattern that matches by the last element of a path.
+// maxPaths limits the values that are kept for a variable, and the paths that one target may be.
+const maxPaths = 100
+
+// anyFolder stands in a pattern for any number of folders. The rest of the pattern is for the last element of a path.
 const anyFolder = "**/"
 
 var (
@@ -70,33 +73,61 @@ func (t *targets) enterLoop(cmd *shellCommand) {
 	}
 }
 
+// followValues forgets the shown values of each variable that a command certainly sets to something unknown, as read and
+// mktemp do. Later assignments show their values again.
+func (t *targets) followValues(cmd *shellCommand) {
+	for _, name := range inputVariables(cmd.words) {
+		delete(t.shownValues, name)
+	}
+	for _, w := range cmd.words {
+		start := assignment.Find(w.Text)
+		if start == nil {
+			continue
+		}
+
+		name, value := strings.TrimRight(string(start), "+="), string(w.Text[len(start):])
+		if !cmd.isConditional && !cmd.runsLater && len(value) <= maxPath && isComputed(value) {
+			delete(t.shownValues, name)
+		}
+		t.showValue(name, value)
+	}
+}
+
+// isComputed reports whether a value is the output of a command.
+func isComputed(value string) bool {
+	return containsOneOf([]byte(variableInPath.ReplaceAllString(value, "")), "$(", "`") || strings.Contains(value, "mktemp")
+}
+
 // showValue records a value of a variable, and the words in it. Of a substitution, only the patterns count.
 func (t *targets) showValue(variable, value string) {
 	if len(value) > maxPath {
 		return
 	}
 
-	isComputed := containsOneOf([]byte(variableInPath.ReplaceAllString(value, "")), "$(", "`") || strings.Contains(value, "mktemp")
-	if !isComputed || ownFolder.MatchString(value) {
-		t.shownValues[variable] = append(t.shownValues[variable], value)
+	add := func(value string) {
+		if shown := t.shownValues[variable]; len(shown) < maxPaths && !slices.Contains(shown, value) {
+			t.shownValues[variable] = append(shown, value)
+		}
+	}
+	isLiteral := !isComputed(value)
+	if isLiteral || ownFolder.MatchString(value) {
+		add(value)
 	}
 	for word := range strings.FieldsSeq(value) {
 		word = strings.Trim(word, "()\"'`")
-		if word != value && (isPattern(word) || !isComputed) {
-			t.shownValues[variable] = append(t.shownValues[variable], word)
+		if isLiteral || isPattern(word) {
+			add(word)
 		}
 	}
 }
 
 // possiblePaths returns a path, and the paths or patterns that it becomes with the shown values of its variables.
 func (s *script) possiblePaths(name string) []string {
-	const most = 100
 	paths := []string{name}
 	for i := 0; i < len(paths) && s.targetSteps <= maxTargetSteps; i++ {
 		for _, m := range variableInPath.FindAllStringSubmatch(paths[i], maxSame) {
-			values := s.shownValues[m[1]+m[2]+m[3]]
-			for _, value := range slices.Concat([]string{m[4]}, values[:min(len(values), most)]) {
-				if value == "" || len(paths) == most {
+			for _, value := range slices.Concat([]string{m[4]}, s.shownValues[m[1]+m[2]+m[3]]) {
+				if value == "" || len(paths) == maxPaths {
 					continue
 				}
 				s.targetSteps += len(paths[i]) + len(value)
@@ -133,27 +164,45 @@ func (s *script) changeMatches(patterns []string, target *document.Fragment, app
 		return
 	}
 
+	var files, wildcards []string
+	for _, pattern := range patterns {
+		files = append(files, pattern)
+		if isPattern(pattern) {
+			wildcards = append(wildcards, pattern)
+		}
+	}
+	if wildcards != nil {
+		files = append(files, s.filesThatMatch(wildcards)...)
+	}
+	slices.Sort(files)
+
+	written, _ := s.path(target.String())
+	for _, file := range slices.Compact(files) {
+		if name, _ := s.path(file); name != written {
+			s.write(&document.Fragment{Text: []byte(file), From: target.From}, nil, appends, runner)
+		}
+	}
+}
+
+// filesThatMatch returns the files of the script that may match one of the patterns.
+func (s *script) filesThatMatch(patterns []string) (matches []string) {
 	files := slices.Collect(maps.Keys(s.files))
 	for _, given := range s.givenFiles {
 		name, _ := s.path(given)
 		files = append(files, s.possiblePaths(name)...)
 	}
-	files = append(files, patterns...)
 	s.targetSteps += len(files) * len(patterns)
 	if s.targetSteps > maxTargetSteps {
-		return
+		return nil
 	}
-	slices.Sort(files)
 
-	written, _ := s.path(target.String())
-	wildcards := slices.DeleteFunc(slices.Clone(patterns), func(p string) bool { return !isPattern(p) })
-	isMatched := func(name string) bool { return matchesOneOf(wildcards, name) }
-	for _, file := range slices.Compact(files) {
-		name, _ := s.path(file)
-		if name != written && (slices.Contains(patterns, name) || len(wildcards) > 0 && slices.ContainsFunc(s.possiblePaths(name), isMatched)) {
-			s.write(&document.Fragment{Text: []byte(file), From: target.From}, nil, appends, runner)
+	isMatched := func(name string) bool { return matchesOneOf(patterns, name) }
+	for _, file := range files {
+		if name, _ := s.path(file); slices.ContainsFunc(s.possiblePaths(name), isMatched) {
+			matches = append(matches, file)
 		}
 	}
+	return matches
 }
 
 // matchesOneOf reports whether a path matches a pattern. A path that is only a variable matches none.
@@ -163,7 +212,10 @@ func matchesOneOf(patterns []string, name string) bool {
 	}
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		compared := name
-		if base, inAnyFolder := strings.CutPrefix(pattern, anyFolder); inAnyFolder {
+		if root, base, inAnyFolder := strings.Cut(pattern, anyFolder); inAnyFolder {
+			if !strings.HasPrefix(name, root) {
+				return false
+			}
 			pattern, compared = base, path.Base(name)
 		}
 		matches, _ := path.Match(pattern, compared) // a malformed pattern matches nothing
@@ -182,14 +234,43 @@ func listedPatterns(cmd *shellCommand, program int) (patterns []string) {
 	if cmd.pipedFrom != nil {
 		words = slices.Concat(cmd.pipedFrom.words, words)
 	}
-	isNegated := hasWord(words, "!") || hasWord(words, "-not") || hasWord(words, "-prune")
+	var names []string
 	for i, w := range words {
 		if isPattern(w.String()) || i > 0 && words[i-1].String() == "-name" {
-			patterns = append(patterns, anyFolder+path.Base(w.String()))
+			names = append(names, path.Base(w.String()))
 		}
 	}
-	if patterns == nil || isNegated {
-		return []string{anyFolder + "*"}
+	if names == nil || hasWord(words, "!") || hasWord(words, "-not") || hasWord(words, "-prune") {
+		names = []string{"*"}
+	}
+
+	for _, root := range searchedFolders(words) {
+		for _, name := range names[:min(len(names), maxSame)] {
+			patterns = append(patterns, root+anyFolder+name)
+		}
 	}
 	return patterns
+}
+
+// searchedFolders returns the folders, each with a final slash, to which a command that lists files is limited: the first
+// arguments of find, and for another command those that end in a slash. The one result for no certain limit is empty.
+func searchedFolders(words []*document.Fragment) (folders []string) {
+	anywhere := []string{""}
+	isAfterFind := false
+	for _, w := range words {
+		word := w.String()
+		isAfterFind = isAfterFind && !strings.HasPrefix(word, "-") && word != "xargs"
+		if isAfterFind || strings.HasSuffix(word, "/") {
+			folder := path.Clean(word)
+			if folder == "." || folder == "/" || strings.Contains(folder, "..") || strings.ContainsAny(folder, "$`~*?[") {
+				return anywhere
+			}
+			folders = append(folders, folder+"/")
+		}
+		isAfterFind = isAfterFind || word == "find"
+	}
+	if folders == nil || len(folders) > maxSame {
+		return anywhere
+	}
+	return folders
 }

@@ -64,8 +64,8 @@ type Context struct {
 	// FileGuessed is set if the command that creates a link may get another file than the one that was read, because the
 	// script has changed its folder or moved files.
 	FileGuessed bool
-	// GuessedFile names the file that was read if FileGuessed is set, or if a file has only the name in common with the
-	// path in the command. It is empty if the files of the command are certain.
+	// GuessedFile names the file that was read if the command may get another one: the file has only the name in common with
+	// the path in the command, or the script has changed its folder, or has copied a folder over the file.
 	GuessedFile string
 	// Links are, for a mirror topic of a Terraform module, the links in all files of the module that have the name
 	// of its link. They must not be changed.

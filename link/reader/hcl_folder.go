@@ -196,7 +196,7 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 		w.calls++
 		created := (&hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}).isCreated(c.Block)
 		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls, root: caller.root}
-		if created && !caller.overridden["module."+strings.Join(c.Labels, ".")] {
+		if created && !caller.overridden[argumentOf(c.Block, "source")] {
 			s.called, s.values = true, map[string]value{}
 			s.call, s.caller = c.fileBlock, caller
 			for name, a := range c.Body.Attributes {

@@ -27,7 +27,7 @@ type module struct {
 	// variables are the declarations of variables, inputs their values in the files of variables.
 	variables map[string]fileBlock
 	inputs    map[string]value
-	// overridden has the references to the resources, local values, variables and calls that a file of overrides changes.
+	// overridden has the references to the resources, local values, variables and arguments that a file of overrides changes.
 	overridden map[string]bool
 	// resources has the resources by TYPE.NAME, and clusterSources the data sources of Kafka clusters by their names.
 	resources, clusterSources map[string]fileBlock
@@ -85,8 +85,15 @@ func (m *module) addOverrides(f *hclFile) {
 		m.overridden["var."+strings.Join(b.Labels, ".")] = true
 	}
 	for _, b := range f.blocks("module") {
-		m.overridden["module."+strings.Join(b.Labels, ".")] = true
+		for name := range b.Body.Attributes {
+			m.overridden[argumentOf(b, name)] = true
+		}
 	}
+}
+
+// argumentOf returns the key in [module.overridden] for an argument of a module's call.
+func argumentOf(call *hclsyntax.Block, name string) string {
+	return "module." + strings.Join(call.Labels, ".") + "." + name
 }
 
 // declare records a block if it is a variable, a resource or a data source.

@@ -47,6 +47,10 @@ const maxLocals = 20
 // lookUp returns what local.NAME or var.NAME stands for. It is not certain if it is the default of a variable that
 // may get another value.
 func (h *hclReader) lookUp(kind, name string) (v value, certain bool) {
+	if caller := h.scope.caller; kind == "var" && caller != nil && caller.overridden[argumentOf(h.scope.call.Block, name)] {
+		return value{}, false
+	}
+
 	isOverridden := h.scope.overridden[kind+"."+name]
 	if kind == "local" && !isOverridden {
 		file := h.hclFile

@@ -25,6 +25,9 @@ func TestWriteThatMayHitTheFileHasNoSteps(t *testing.T) {
 		"pattern in a function": "fill() { sed -i s/3/4/ *.config; }\nBASE\nfill\nCREATE FILE",
 		"pattern before a call": "BASE\nmk() { CREATE FILE; }\nsed -i s/3/4/ *.config\nmk",
 		"find":                  "BASE\nfind . -name '*.config' -exec sed -i s/3/4/ {} +\nCREATE FILE",
+		"find in its folder":    "find k8s ./west -type f -exec sed -i s/3/4/ {} +\nCREATE --config west/disk.config",
+		"find in a variable":    "BASE\nfind \"$DIR\" -type f | xargs sed -i s/3/4/\nCREATE FILE",
+		"set after mktemp":      "BASE\nf=$(mktemp)\nTEST && f=link.config\necho a=b >> \"$f\"\nCREATE FILE",
 		"xargs":                 "BASE\ngrep -rl 30000 . | xargs sed -i s/3/4/\nCREATE FILE",
 		"copy of a pattern":     "BASE\ncp overrides/$ENV/* .\nCREATE FILE",
 		"Makefile: variable":    "CFG ?= link.config\nlink:\n\tBASE\n\techo a=b >> $(CFG)\n\tCREATE FILE\n",
@@ -44,6 +47,9 @@ func TestWriteToAnotherFileKeepsTheSteps(t *testing.T) {
 		"log with a default":      around("LOG=${LOG:-run.log}\necho a >> \"$LOG\""),
 		"long log":                around("LOG=${LOG:-run.log}\n" + strings.Repeat("echo a >> \"$LOG\"\n", 2000)),
 		"other pattern":           around("sed -i s/a/b/ *.yaml\nfind . -name '*.tf' | xargs sed -i s/a/b/\ncp certs/*.pem ."),
+		"search of other folders": around("find k8s -type f -exec sed -i s/a/b/ {} +\ngrep -rl a docs/ | xargs sed -i s/a/b/"),
+		"variable set anew":       around("for f in *.config; do test -f $f; done\nf=$(mktemp)\necho a > $f"),
+		"variable read anew":      around("for f in *.config; do test -f $f; done\nls *.log | while read f; do echo > $f; done"),
 		"backup":                  around("for f in *.config; do cp \"$f\" \"$f.bak\"; cp \"$f\" \"$BACKUP/\"; done"),
 		"variable of two loops":   around("for f in link.config; do test -f $f; done\nfor f in *.log; do echo > $f; done"),
 		"edit before the write":   "sed -i s/a/b/ *.config\n" + around(""),
@@ -122,6 +128,21 @@ func TestValueThatAnotherFileMayOverrideHasNoSteps(t *testing.T) {
 	}
 }
 
+func TestAnOverrideHidesOnlyItsArgumentsOfAModule(t *testing.T) {
+	for argument, hasStep := range map[string]bool{"c = {}": false, "region = 1": true, "providers = {}": true} {
+		t.Run(argument, func(t *testing.T) {
+			liveLink(t, map[string]string{
+				"tf/main.tf":     "module \"l\" {\nsource = \"./m\"\nc = " + aclMap + "\n}\n",
+				"tf/override.tf": "module \"l\" {\n" + argument + "\n}\n",
+				"tf/m/main.tf":   "variable \"c\" {}\n" + moduleWith("var.c"),
+			})
+			if _, out, notes := planOf("tf"); strings.Contains(out, "set acl.sync.enable to true") != hasStep {
+				t.Errorf("want a step: %t\n%s%s", hasStep, out, notes)
+			}
+		})
+	}
+}
+
 func TestValueAfterAnUnreadFileHasItsSteps(t *testing.T) {
 	liveLink(t, map[string]string{
 		"main.tf":       "variable \"c\" {}\n" + moduleWith("var.c"),
@@ -134,12 +155,15 @@ func TestValueAfterAnUnreadFileHasItsSteps(t *testing.T) {
 
 func TestPlanWarnsOfAGuessedFile(t *testing.T) {
 	for script, isGuess := range map[string]bool{
-		`CREATE --config "$DIR/link.config"`:                             true,
-		"cd \"envs/$ENV\"\nCREATE FILE":                                  true,
-		"cp \"$DIR/link.config\" my.config\nCREATE --config my.config":   true,
-		"CREATE --config dev/link.config":                                false,
-		"cd /tmp\nCREATE --config \"$(dirname \"$0\")/dev/link.config\"": false,
-		"docker run -v ./dev:/c cli CREATE --config /c/link.config":      false,
+		`CREATE --config "$DIR/link.config"`:                                   true,
+		"cd \"envs/$ENV\"\nCREATE FILE":                                        true,
+		"cp \"$DIR/link.config\" my.config\nCREATE --config my.config":         true,
+		"cp -r \"envs/$ENV/.\" dev/\nCREATE --config dev/link.config":          true,
+		"rsync -a prod/ .\nCREATE --config dev/link.config":                    true,
+		"cp certs/*.pem dev/\nmv a.log b.log\nCREATE --config dev/link.config": false,
+		"CREATE --config dev/link.config":                                      false,
+		"cd /tmp\nCREATE --config \"$(dirname \"$0\")/dev/link.config\"":       false,
+		"docker run -v ./dev:/c cli CREATE --config /c/link.config":            false,
 	} {
 		t.Run(script, func(t *testing.T) {
 			liveLink(t, map[string]string{"link.sh": parts.Replace(script), "dev/link.config": aclLines})
