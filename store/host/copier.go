@@ -82,8 +82,6 @@ type Copier struct {
 	deleted deletedLogs
 	readers waitingReaders
 	late    lateReadings
-	// lastLeft is from the last read whose answer went without its slow topics, or is nil.
-	lastLeft atomic.Pointer[leftWorkers]
 	// run belongs to the last call of [Host.Run] that has used the Copier, or is nil.
 	run atomic.Pointer[linkReaders]
 	// admissions counts how often Write has asked the store whether clients may write to a topic that its [Gate] had

@@ -34,8 +34,7 @@ import (
 //
 // A request that copies a backlog begins with one Read at a time, to leave room for producers in the disk's queue, and
 // doubles that number every quarter of a second. A request exceeds 32 calls only if it has finished no topic for a
-// quarter of a second, so that hanging topics don't block the others. If the last request has just left calls behind,
-// such a request doubles the number of those calls.
+// quarter of a second, so that hanging topics don't block the others.
 //
 // # Crashes
 //

@@ -74,10 +74,7 @@ func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed 
 		last := &rd.chunks[len(rd.chunks)-1]
 		return last.Next >= last.End
 	}
-	rd.leftBefore = s.lastLeft.Load().recentCount()
-	if left := s.visit(ctx, &rd.visit); left > 0 && ctx.Err() == nil {
-		s.lastLeft.Store(&leftWorkers{count: left, at: time.Now()})
-	}
+	s.visit(ctx, &rd.visit)
 
 	for i, isOpen := range rd.isOpen {
 		if !isOpen {

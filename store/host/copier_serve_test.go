@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -217,47 +214,5 @@ func TestWhichChunksAreValid(t *testing.T) {
 		if err := chunk.check(5); (err == nil) != c.isValid {
 			t.Errorf("%s: the error is %v", name, err)
 		}
-	}
-}
-
-// Topics that begin to hang together are often met by several requests in a row.
-func TestAReadContinuesTheDoublingOfTheLastOne(t *testing.T) {
-	for name, c := range map[string]struct {
-		pause     time.Duration
-		wantCalls int64
-	}{
-		"just after it": {0, 80},
-		"later":         {2 * time.Second, 2},
-	} {
-		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
-				s, log, spans := served(t, 1)
-				var calls atomic.Int64
-				s.log = changingLog{log, func() error {
-					calls.Add(1)
-					<-t.Context().Done()
-					return nil
-				}}
-				read := func(prefix string, topics int) {
-					request := &ReadRequest{MaxBytes: 1000}
-					for i := range topics {
-						span := spans[0]
-						span.Topic = fmt.Sprint(prefix, i)
-						span.Leader.Term = s.topics.use(span.Topic).term.Load()
-						request.Spans = append(request.Spans, span)
-					}
-					s.readSpans(t.Context(), request, nil, nil)
-				}
-
-				read("first", 40)
-				time.Sleep(c.pause)
-				calls.Store(0)
-				go read("second", 200)
-				time.Sleep(300 * time.Millisecond)
-				if got := calls.Load(); got != c.wantCalls {
-					t.Errorf("after the first doubling, %d reads hang, want %d", got, c.wantCalls)
-				}
-			})
-		})
 	}
 }

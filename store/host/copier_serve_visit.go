@@ -17,9 +17,6 @@ import (
 //  3. The workers double every workerPeriod. They exceed maxWorkers only if no topic has ended in that period, so that even
 //     thousands of topics that hang delay the others by seconds, but a busy log gets no further calls.
 //  4. When all topics are begun and none has ended for slowAfter, the answer goes without the rest.
-//
-// A request may meet only some of the topics that begin to hang, and the next requests meet the others. So step 3 of a read
-// continues from the number of workers that the last read has just left behind, instead of taking its seconds again.
 type visit struct {
 	topics int
 	work   func(ctx context.Context, topic int)
@@ -27,9 +24,7 @@ type visit struct {
 	// reports whether the answer still needs its slow topics. Both are called with mu.
 	isAwaited func() bool
 	mustWait  func(lasted time.Duration) bool
-	// leftBefore is the number of workers that the last read has just left behind.
-	leftBefore int
-	began      time.Time
+	began     time.Time
 	// end cancels the calls of the workers. done is closed when the last one has ended.
 	end  func()
 	done chan struct{}
@@ -51,22 +46,8 @@ const (
 	leftCallLimit, leftCallGrace = 5 * time.Minute, 4 * time.Second
 )
 
-// leftWorkers are the workers that were still in calls of the log when the answer to a read went.
-type leftWorkers struct {
-	count int
-	at    time.Time
-}
-
-// recentCount returns the number of workers if they were left within slowAfter, and otherwise 0. l may be nil.
-func (l *leftWorkers) recentCount() int {
-	if l == nil || time.Since(l.at) > slowAfter {
-		return 0
-	}
-	return l.count
-}
-
-// visit returns when the answer can go, or ctx is done. The result is the number of workers that are left.
-func (s ownSource) visit(ctx context.Context, v *visit) (left int) {
+// visit returns when the answer can go, or ctx is done.
+func (s ownSource) visit(ctx context.Context, v *visit) {
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
 	v.began, v.workers = time.Now(), 1
 	v.end, v.done = end, make(chan struct{})
@@ -75,7 +56,6 @@ func (s ownSource) visit(ctx context.Context, v *visit) (left int) {
 	isDone := v.await(ctx, calls)
 	v.mu.Lock()
 	v.isOver = true
-	left = v.workers
 	v.mu.Unlock()
 	if isDone || ctx.Err() != nil {
 		end()
@@ -90,7 +70,6 @@ func (s ownSource) visit(ctx context.Context, v *visit) (left int) {
 		v.limitLeftCalls(ctx, ctx.Done())
 		<-v.done
 	}
-	return left
 }
 
 // await adds workers until the answer can go, and reports whether all have ended.
@@ -112,9 +91,9 @@ func (v *visit) await(request, calls context.Context) (isDone bool) {
 		if v.hasEnded || v.hasTopics() || v.mustWait != nil && v.mustWait(time.Since(v.began)) {
 			waited = 0
 		}
-		workers := 2 * max(v.workers, v.leftBefore)
+		workers := 2 * v.workers
 		if v.hasEnded {
-			workers = min(2*v.workers, maxWorkers)
+			workers = min(workers, maxWorkers)
 		}
 		v.addWorkers(calls, workers)
 		v.hasEnded = false
