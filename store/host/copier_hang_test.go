@@ -257,7 +257,15 @@ func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
 			continue
 		}
 		bothHangs(t, fmt.Sprint(c), func(t *testing.T, isDeaf bool) {
-			east, west := newCopying(t, nil, "replica.fetch.response.max.bytes", "1000")
+			var onLine atomic.Pointer[hang]
+			east, west := newCopying(t, func(_, west *copying) {
+				west.line.before(func(ctx context.Context) error {
+					if h := onLine.Load(); h != nil {
+						return h.wait(ctx)
+					}
+					return nil
+				})
+			}, "replica.fetch.response.max.bytes", "1000")
 			bad, good := numberedTopics("t", testsize.Of(8, 600)), numberedTopics("good", 3)
 			for _, topic := range slices.Concat(bad, good) {
 				east.produce(topic, 0, "a")
@@ -265,11 +273,18 @@ func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
 			}
 			time.Sleep(10 * time.Second)
 
+			// No request may race with the writes, so that all topics begin to hang together. Otherwise each request
+			// would meet a random part of them, and each such part costs the other topics some seconds.
+			filling := newHang(t, false)
+			onLine.Store(filling)
+			time.Sleep(6 * time.Second) // the request under way ends
 			h := newHang(t, isDeaf)
 			map[string]*copying{"east": east, "west": west}[c.cluster].setHook(h.in(c.method))
 			for _, topic := range bad {
 				east.fill(topic, 0, 3, 500)
 			}
+			filling.end()
+
 			for second := range testsize.Of(70, 100) {
 				for _, topic := range good {
 					east.fill(topic, 0, 1, 100)
