@@ -212,10 +212,16 @@ func (span *Span) callKey() callKey {
 // read returns the reading for a span, or nil if that begins at the end of the partition. The error is errTermEnded if
 // the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
-	// A slow reading of this span is kept for a later request, so a second one would only load a busy log further.
-	readsSpan := func(c *call) bool { return c.named("") == span.callKey() && c.givenUp.IsZero() }
-	if l.readTerm == span.Leader.Term && hasLasted(l.calls.oldest(readsSpan), slowAfter) {
-		return nil, errStillRunning
+	// A slow reading of this span is kept for a later request, so a second one would only load a busy log further. The
+	// time of all its calls counts: a reading is no less slow just after its next call has begun.
+	if l.readTerm == span.Leader.Term {
+		key := span.callKey()
+		key.purpose = forSpans
+		whole := l.calls.begin(key)
+		if whole == nil {
+			return nil, errStillRunning
+		}
+		defer l.calls.end(whole, false)
 	}
 
 	if !l.isDescribed {

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -215,4 +218,38 @@ func TestWhichChunksAreValid(t *testing.T) {
 			t.Errorf("%s: the error is %v", name, err)
 		}
 	}
+}
+
+// slowLog needs 800 ms for each Describe and each Read.
+type slowLog struct {
+	*notingLog
+	reads *atomic.Int64
+}
+
+func (l slowLog) Describe(ctx context.Context, topic string) (store.TopicInfo, error) {
+	time.Sleep(800 * time.Millisecond)
+	return l.notingLog.Describe(ctx, topic)
+}
+
+func (l slowLog) Read(ctx context.Context, topic string, partition int, from int64, maxBytes int) ([]Entry, error) {
+	l.reads.Add(1)
+	time.Sleep(800 * time.Millisecond)
+	return l.notingLog.Read(ctx, topic, partition, from, maxBytes)
+}
+
+func TestASlowReadingIsNotRepeatedBetweenItsCalls(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, log, spans := served(t, 1)
+		var reads atomic.Int64
+		s.log = slowLog{log, &reads}
+
+		request := &ReadRequest{Spans: spans, MaxBytes: 100}
+		for len(s.readSpans(t.Context(), request, nil, nil)) == 0 {
+			time.Sleep(100 * time.Millisecond)
+		}
+		time.Sleep(5 * time.Second)
+		if reads.Load() != 1 {
+			t.Errorf("the span was read %d times, want once", reads.Load())
+		}
+	})
 }
