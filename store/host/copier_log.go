@@ -29,7 +29,7 @@ import (
 // As a destination, the log can get one change for each mirror topic at once.
 //
 // As a source, the log gets calls of Describe and Read for up to 32 topics at once from each request of another
-// cluster. A link has up to four requests for records under way, and usually one or two for metadata. It sends more
+// cluster. A link has up to five requests for records under way, and usually one or two for metadata. It sends more
 // while answers are slow.
 //
 // A request that copies a backlog begins with one Read at a time, to leave room for producers in the disk's queue, and

@@ -88,6 +88,8 @@ type cursor struct {
 	// liveReads is how many more reads may end short of the partition's end before it counts as a backlog. Only reads
 	// lower it: a description of a busy partition always has records that are still under way.
 	liveReads uint8
+	// hasKeptUp is set once the cursor has been at the end of its partition.
+	hasKeptUp bool
 	// maxBytes is an additional limit on the bytes of one read of this partition, or 0.
 	maxBytes int32
 
@@ -182,7 +184,7 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 			c.waitsSince = now
 		}
 		if c.next >= source.readable(p) {
-			c.liveReads = maxShortReads
+			c.liveReads, c.hasKeptUp = maxShortReads, true
 		}
 		c.until, c.maxBytes, c.wantsCheck = want.until, int32(want.maxBytes), false
 		c.end = source.readable(p)

@@ -37,12 +37,15 @@ const (
 
 // brokerQueues divides the partitions that a link reads from one broker into queues, so that one kind of partition does
 // not delay another. Each [queue] has at most one request under way, so an idle link has one request for each broker,
-// and a busy link four, or up to maxApart more while requests are slow or fail.
+// and a busy link five, or up to maxApart more while requests are slow or fail.
 type brokerQueues struct {
 	// urgent has the partitions that a Drain or a comparison of records reads, and backlog has the other partitions
 	// whose reads don't keep up. The rest are in live if they got a record within about idleAfter, and otherwise in
 	// idle. So the frequent requests of live stay small, even beside thousands of idle partitions.
 	urgent, backlog, live, idle queue
+	// fallenBehind takes the place of backlog for a partition that has kept up before. Among the many partitions of new
+	// mirror topics, a busy one would get less than its producers write, and stay behind until all are copied.
+	fallenBehind queue
 	// apart has the partitions whose request was slow or failed. [queue.divide] halves such a group again and again
 	// while one of these queues is empty, so that the partition that is the cause ends up with a request of its own.
 	apart [maxApart]queue
@@ -51,7 +54,7 @@ type brokerQueues struct {
 }
 
 func (b *brokerQueues) all(yield func(*queue) bool) {
-	for _, q := range [...]*queue{&b.urgent, &b.backlog, &b.live, &b.idle} {
+	for _, q := range [...]*queue{&b.urgent, &b.backlog, &b.fallenBehind, &b.live, &b.idle} {
 		if !yield(q) {
 			return
 		}
@@ -84,9 +87,9 @@ type queue struct {
 	paidUntil time.Time
 }
 
-// place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog or live. A cursor
-// that is in the idle queue stays there unless it is urgent, is behind, or has got a record. One that has reached
-// cursor.until leaves all queues. The caller must hold the mutex.
+// place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog, fallenBehind or
+// live. A cursor that is in the idle queue stays there unless it is urgent, is behind, or has got a record. One that
+// has reached cursor.until leaves all queues. The caller must hold the mutex.
 func (r *linkReader) place(c *cursor) {
 	b := r.brokers[c.leader.Broker]
 	if b == nil {
@@ -105,6 +108,8 @@ func (r *linkReader) place(c *cursor) {
 		c.moveTo(nil)
 	case c.feed.isUrgent:
 		c.moveTo(&b.urgent)
+	case c.next < c.end && c.liveReads == 0 && c.hasKeptUp:
+		c.moveTo(&b.fallenBehind)
 	case c.next < c.end && c.liveReads == 0:
 		c.moveTo(&b.backlog)
 	case c.queue != &b.idle || !c.isIdle(r.now()):
@@ -480,7 +485,7 @@ func (c *cursor) add(chunk *Chunk, now time.Time) {
 	c.next, c.end = chunk.Next, max(c.end, chunk.End)
 	c.servedAt, c.waitsSince = at, at
 	if c.next >= cmp.Or(chunk.End, c.end) {
-		c.liveReads = maxShortReads
+		c.liveReads, c.hasKeptUp = maxShortReads, true
 	} else if c.liveReads > 0 {
 		c.liveReads--
 	}

@@ -50,7 +50,7 @@ func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
 		answer(t, &b.live, Chunk{Entries: entriesAt(4), Next: 5, End: 9})
 		wantIn("after one short read", &b.live, 5*time.Second)
 		answer(t, &b.live, Chunk{Entries: entriesAt(5), Next: 6, End: 9})
-		wantIn("with a new lag", &b.backlog, 5*time.Second)
+		wantIn("with a new lag", &b.fallenBehind, 5*time.Second)
 	})
 }
 
