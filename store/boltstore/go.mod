@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270101163103-180cab56295f
+	github.com/clusterlink-go/clusterlink v0.0.0-20270101170124-7d8c1fac3d24
 	go.etcd.io/bbolt v1.5.0
 )
 
