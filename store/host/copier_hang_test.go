@@ -61,6 +61,18 @@ func (h *hang) in(method string) logHook {
 	}
 }
 
+// holdWestsLine returns a setup in which west's requests to its source wait for the hang in current, once there is one.
+func holdWestsLine(current *atomic.Pointer[hang]) func(east, west *copying) {
+	return func(_, west *copying) {
+		west.line.before(func(ctx context.Context) error {
+			if h := current.Load(); h != nil {
+				return h.wait(ctx)
+			}
+			return nil
+		})
+	}
+}
+
 func bothHangs(t *testing.T, name string, test func(t *testing.T, isDeaf bool)) {
 	for _, isDeaf := range []bool{false, true} {
 		bubbleRun(t, fmt.Sprint(name, "/deaf=", isDeaf), func(t *testing.T) { test(t, isDeaf) })
@@ -102,14 +114,7 @@ func TestACallThatHangsIsShownUntilItReturns(t *testing.T) {
 	} {
 		bothHangs(t, c.cluster+"/"+c.call, func(t *testing.T, isDeaf bool) {
 			var onLine atomic.Pointer[hang]
-			east, west := newMirrored(t, func(_, west *copying) {
-				west.line.before(func(ctx context.Context) error {
-					if h := onLine.Load(); h != nil {
-						return h.wait(ctx)
-					}
-					return nil
-				})
-			})
+			east, west := newMirrored(t, holdWestsLine(&onLine))
 			time.Sleep(time.Minute)
 
 			h := newHang(t, isDeaf)
@@ -258,14 +263,7 @@ func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
 		}
 		bothHangs(t, fmt.Sprint(c), func(t *testing.T, isDeaf bool) {
 			var onLine atomic.Pointer[hang]
-			east, west := newCopying(t, func(_, west *copying) {
-				west.line.before(func(ctx context.Context) error {
-					if h := onLine.Load(); h != nil {
-						return h.wait(ctx)
-					}
-					return nil
-				})
-			}, "replica.fetch.response.max.bytes", "1000")
+			east, west := newCopying(t, holdWestsLine(&onLine), "replica.fetch.response.max.bytes", "1000")
 			bad, good := numberedTopics("t", testsize.Of(8, 600)), numberedTopics("good", 3)
 			for _, topic := range slices.Concat(bad, good) {
 				east.produce(topic, 0, "a")
