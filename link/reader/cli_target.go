@@ -12,7 +12,8 @@ import (
 
 // The target of a write is unclear if it is a pattern, or has a variable whose value is unknown at that place. Such a write
 // counts as an unknown change of each file that it may hit. A variable may have every value that the script shows for it
-// anywhere. Without one, as for $GITHUB_OUTPUT or the result of mktemp, it is taken to name another file.
+// anywhere, until a loop, read or a command's output replaces those values. A variable without a shown value, such as
+// $GITHUB_OUTPUT or the result of mktemp, is taken to name another file.
 
 // targets is what a whole script shows about the files that its writes may hit.
 type targets struct {
@@ -20,7 +21,7 @@ type targets struct {
 	shownValues map[string][]string
 	// givenFiles are the values of the flags that name a config file.
 	givenFiles []string
-	// targetSteps counts the paths that were compared, and the bytes of those that were built.
+	// targetSteps measures the work so far: one step for each comparison of a path, and for each byte of a built path.
 	targetSteps int
 }
 
@@ -253,7 +254,8 @@ func listedPatterns(cmd *shellCommand, program int) (patterns []string) {
 }
 
 // searchedFolders returns the folders, each with a final slash, to which a command that lists files is limited: the first
-// arguments of find, and for another command those that end in a slash. The one result for no certain limit is empty.
+// arguments of find, or another command's arguments that end in a slash. If the command may search anywhere, the
+// result is one empty string.
 func searchedFolders(words []*document.Fragment) (folders []string) {
 	anywhere := []string{""}
 	isAfterFind := false

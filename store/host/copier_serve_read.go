@@ -213,7 +213,7 @@ func (span *Span) callKey() callKey {
 // the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
 	// A slow reading of this span is kept for a later request, so a second one would only load a busy log further. The
-	// time of all its calls counts: a reading is no less slow just after its next call has begun.
+	// age of the whole reading counts, because its current call of the log may have only just begun.
 	if l.readTerm == span.Leader.Term {
 		key := span.callKey()
 		key.purpose = forSpans

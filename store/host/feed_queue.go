@@ -44,7 +44,8 @@ type brokerQueues struct {
 	// idle. So the frequent requests of live stay small, even beside thousands of idle partitions.
 	urgent, backlog, live, idle queue
 	// fallenBehind takes the place of backlog for a partition that has kept up before. Among the many partitions of new
-	// mirror topics, a busy one would get less than its producers write, and stay behind until all are copied.
+	// mirror topics, a busy partition would get less than its producers write, and would stay behind until
+	// the whole backlog is copied.
 	fallenBehind queue
 	// apart has the partitions whose request was slow or failed. [queue.divide] halves such a group again and again
 	// while one of these queues is empty, so that the partition that is the cause ends up with a request of its own.
@@ -88,8 +89,8 @@ type queue struct {
 }
 
 // place puts a partition's cursor into the queue of its broker that fits its state: urgent, backlog, fallenBehind or
-// live. A cursor that is in the idle queue stays there unless it is urgent, is behind, or has got a record. One that
-// has reached cursor.until leaves all queues. The caller must hold the mutex.
+// live. A cursor that is in the idle queue stays there unless it is urgent, is behind, or has got a record. A cursor
+// that has reached cursor.until leaves all queues. The caller must hold the mutex.
 func (r *linkReader) place(c *cursor) {
 	b := r.brokers[c.leader.Broker]
 	if b == nil {

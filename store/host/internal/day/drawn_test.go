@@ -99,7 +99,7 @@ func TestADrawnDay(t *testing.T) {
 
 	// This day fails if a description makes a live partition a backlog.
 	play("even-2", drawEvenDay(2))
-	// This one fails if a hot partition that has fallen behind waits among the partitions of a backlog.
+	// This day fails if a hot partition that has fallen behind waits among the partitions of a backlog.
 	play("129", drawDay(129))
 	if !testing.Short() {
 		// This one fails without joined appends, without the turns of the tasks, and without lags from one time.
