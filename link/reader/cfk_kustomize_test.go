@@ -55,3 +55,13 @@ func FuzzFilesBesideADefinition(f *testing.F) {
 		}
 	})
 }
+
+func TestLockedFolderMayChangeAModule(t *testing.T) {
+	module := []byte("resource \"confluent_cluster_link\" \"a\" {\n link_name = var.name\n}\n")
+	folder := lockedFS{fstest.MapFS{"main.tf": {Data: module}, "a/main.tf": {Data: module}, "terraform.tfvars": {Data: []byte(`name = "a"`)}}}
+	for _, file := range []string{"main.tf", "a/main.tf"} {
+		if got := reader.ReadFileIn(folder, file, module, reader.Terraform).Items[0].Context().ChangedBy; got != "a/* (the folder can't be listed)" {
+			t.Errorf("the link of %s is changed by %q, want the locked folder", file, got)
+		}
+	}
+}

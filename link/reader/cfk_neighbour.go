@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/patches"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -66,7 +67,7 @@ func (d *disk) resources() *catalogue {
 	for _, name := range names {
 		if text := d.unlimited().read(name); text != nil {
 			d.catalogue.add(name, text.Text)
-			if mayOverlayLinks(text.Text) {
+			if patches.MayOverlayLinks(text.Text) {
 				d.catalogue.overlay = path.Join(d.dir, name)
 			}
 		}

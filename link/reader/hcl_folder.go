@@ -332,13 +332,18 @@ func (w *workspace) parseFile(name string) (inHCL *hclFile, inJSON *document.Nod
 	return inHCL, nil, inHCL != nil
 }
 
+// entries lists a directory. It returns false if the directory exists, but can't be listed.
+func (w *workspace) entries(dir string) ([]fs.DirEntry, bool) {
+	if w.folder == nil || !fs.ValidPath(dir) {
+		return nil, true
+	}
+	entries, err := fs.ReadDir(w.folder, dir)
+	return entries, err == nil || errors.Is(err, fs.ErrNotExist)
+}
+
 // list returns the paths of the files in a directory with one of the endings, in order.
 func (w *workspace) list(dir string, endings ...string) (names []string) {
-	if w.folder == nil {
-		return nil
-	}
-
-	entries, _ := fs.ReadDir(w.folder, dir) // files that can't be listed leave their values unknown
+	entries, _ := w.entries(dir) // readOverrides and variableFiles report a directory that can't be listed
 	for _, e := range entries {
 		if slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(e.Name(), ending) }) {
 			names = append(names, path.Join(dir, e.Name()))

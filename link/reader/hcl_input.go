@@ -28,7 +28,7 @@ func (w *workspace) inputs(dir string) map[string]value {
 	}
 
 	if len(values) > 0 {
-		others := slices.Concat(w.variableFiles(dir), w.sharedVariableFiles(path.Dir(dir)))
+		others := slices.Concat(w.variableFiles(dir, true), w.sharedVariableFiles(path.Dir(dir)))
 		w.markOtherValues(values, slices.DeleteFunc(others, func(name string) bool { return isAutomatic[name] }))
 	}
 	return values
@@ -114,28 +114,40 @@ func (w *workspace) readVariables(name string) (map[string]value, bool) {
 var sampleName = regexp.MustCompile(`(?i)(?:^|[._-])(?:example|sample|template)[._-]`)
 
 // variableFiles returns the files of variables in a module's directory and below it, except those of tests and of other
-// modules.
-func (w *workspace) variableFiles(dir string) (names []string) {
-	entries, _ := fs.ReadDir(w.folder, dir) // a folder that can't be listed is like one outside the module
+// modules. Each path has at most one symbolic link to a folder, which ends a circle.
+func (w *workspace) variableFiles(dir string, followsLinks bool) (names []string) {
+	entries, ok := w.entries(dir)
+	if !ok {
+		w.spellings[unlistedFile(dir)] = nil
+		return []string{unlistedFile(dir)}
+	}
+
 	for _, e := range entries {
 		name := path.Join(dir, e.Name())
+		isLinked := followsLinks && e.Type() == fs.ModeSymlink && w.isFolder(name)
 		switch {
-		case !e.IsDir():
+		case !e.IsDir() && !isLinked:
 			if path.Ext(strings.TrimSuffix(name, ".json")) == ".tfvars" && !sampleName.MatchString(e.Name()) {
 				names = append(names, name)
 			}
 		case !slices.Contains(toolFolders, e.Name()) && e.Name() != "tests" && !w.declaresVariables(name):
-			names = append(names, w.variableFiles(name)...)
+			names = append(names, w.variableFiles(name, followsLinks && !isLinked)...)
 		}
 	}
 	return names
+}
+
+// isFolder reports whether a path leads to a folder within the workspace.
+func (w *workspace) isFolder(name string) bool {
+	info, err := fs.Stat(w.folder, name)
+	return err == nil && info.IsDir()
 }
 
 // sharedVariableFiles returns the files of variables that a folder has for the modules in it, unless it is a module itself.
 func (w *workspace) sharedVariableFiles(parent string) []string {
 	names, isListed := w.shared[parent]
 	if !isListed && !w.declaresVariables(parent) {
-		names = w.variableFiles(parent)
+		names = w.variableFiles(parent, true)
 	}
 	w.shared[parent] = names
 	return names

@@ -48,6 +48,10 @@ func isOverride(name string) bool { return overrideName.MatchString(path.Base(na
 // readOverrides reads the override files of a directory. Parsed are the files of the directory that need no second reading.
 func (w *workspace) readOverrides(dir string, parsed []*hclFile) overrides {
 	o := overrides{files: map[string]string{}}
+	if _, ok := w.entries(dir); !ok {
+		o.unreadFile = unlistedFile(dir)
+	}
+
 	isRead := map[string]bool{}
 	for _, f := range parsed {
 		if isOverride(f.name) {
@@ -72,6 +76,9 @@ func (w *workspace) readOverrides(dir string, parsed []*hclFile) overrides {
 	}
 	return o
 }
+
+// unlistedFile returns a path that stands for the files of a directory that can't be listed.
+func unlistedFile(dir string) string { return path.Join(dir, "* (the folder can't be listed)") }
 
 func (o *overrides) addHCL(f *hclFile) {
 	for _, b := range f.resources("") {

@@ -32,8 +32,6 @@ var (
 	documentDirective = regexp.MustCompile(`(?:^|\s)(` + commentDirective + `)`)
 	// fileDirective matches a directive that is not indented. It is not part of a value, and may decide other documents too.
 	fileDirective = regexp.MustCompile(`(?m)^(?:` + commentDirective + `|` + percentDirective + `|` + braceDirective + `)`)
-	// yttOverlay matches the annotation with which a document changes the documents of other files.
-	yttOverlay = regexp.MustCompile(`(?m)^#@overlay/match\s.*`)
 	// templateComment matches a line that is only a comment of Jinja, and so decides nothing.
 	templateComment = regexp.MustCompile(`^\s*\{#[^#]*#\}\s*$`)
 	// templateLine matches a line of a config file that begins with a directive, or is only an expression.
@@ -63,18 +61,6 @@ func withoutTemplateLines(text []byte) (configs []byte, index int) {
 		}
 	}
 	return configs, index
-}
-
-var (
-	// expressionLine matches a line of YAML that has nothing but a template's directives.
-	expressionLine = regexp.MustCompile(`(?m)^[ \t]*\{[{%].*[%}]\}[ \t\r]*$`)
-	// inlineExpression matches an expression within a line.
-	inlineExpression = regexp.MustCompile(`\{\{[^{}\n]*\}\}`)
-)
-
-// withoutExpressions returns a template as YAML that has the lines of all branches, and $ in place of each expression.
-func withoutExpressions(text []byte) []byte {
-	return inlineExpression.ReplaceAllLiteral(expressionLine.ReplaceAll(text, nil), []byte("$"))
 }
 
 // markTemplate records that a template decides which configs the link gets.
@@ -120,15 +106,6 @@ func directiveOfDocument(part document.YAMLPart) link.Offset {
 		return link.At(part.At + at[2])
 	}
 	return 0
-}
-
-// mayOverlayLinks reports whether a YAML file has an overlay of ytt that is not limited to another kind of resource.
-func mayOverlayLinks(data []byte) bool {
-	if !containsOneOf(data, "#@overlay/match") {
-		return false
-	}
-	namesLinks := containsOneOf(data, "ClusterLink")
-	return slices.ContainsFunc(yttOverlay.FindAll(data, -1), func(line []byte) bool { return namesLinks || !containsOneOf(line, "kind") })
 }
 
 // findDirective records the first directive of a script that is a template.

@@ -443,7 +443,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 func (p *planner) checkMirrorSettings(m *mirror) bool {
 	if p.partlyRead[m.link] {
 		p.add(codeUnresolved, validate.SeverityError, m.link, m.topic,
-			"the mirror topic is not created: its name and its first record depend on the configs of its link, which were not all read", cureUnread)
+			"the mirror topic is not created: its name and its first record depend on the configs of its link, which were not all read", cureFinished)
 		return false
 	}
 	if name := p.creationWaitsFor[m.link]; name != "" {

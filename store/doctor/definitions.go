@@ -134,7 +134,9 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 
 const cureUnresolved = "Fill in the values; for Terraform, pass the output of terraform show -json for a plan."
 
-const cureUnread = "Run linkctl check to see which part. Pass the finished definition: a rendered template, a complete config file, or the output of terraform show -json for a plan."
+const cureUnread = "Run linkctl check to see which part. " + cureFinished
+
+const cureFinished = "Pass the finished definition: a rendered template, a complete config file, or the output of terraform show -json for a plan."
 
 // isPartlyRead reports whether a definition has configs that were not read. They may override any config that was read.
 func isPartlyRead(item *reader.Item) bool {

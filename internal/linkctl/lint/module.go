@@ -58,3 +58,63 @@ func readRoot(root string, docs []*Document) {
 		}
 	}
 }
+
+// rereadModules reads each module again from the top of its repository, unless that was its root. A document gets the new
+// result only if that shows more definitions which another file may change.
+func rereadModules(docs []*Document) {
+	byRepository := map[string]map[*Document]string{}
+	for _, d := range docs {
+		if d.module == nil || d.Err != nil || d.Name == StdinName {
+			continue
+		}
+		top, name, err := d.placeInRepository()
+		switch {
+		case err != nil:
+			d.Err = err
+		case filepath.Join(d.root, name) == filepath.Clean(d.Name):
+		case byRepository[top] == nil:
+			byRepository[top] = map[*Document]string{d: name}
+		default:
+			byRepository[top][d] = name
+		}
+	}
+
+	for top, names := range byRepository {
+		if err := Protect("reading", func() { rereadIn(top, names) }); err != nil {
+			for d := range names {
+				d.Err = err
+			}
+		}
+	}
+}
+
+func rereadIn(top string, names map[*Document]string) {
+	texts := map[string][]byte{}
+	for d, name := range names {
+		texts[name] = d.module
+	}
+
+	folder, done := openFolder(top)
+	defer done()
+	read := reader.ReadModules(folder, texts)
+	for d, name := range names {
+		if d.Read != nil && countChanged(read[name]) > countChanged(d.Read) {
+			d.Read, d.root = read[name], top
+		}
+	}
+}
+
+// countChanged counts the links and operations of a file that have a [reader.Context.ChangedBy].
+func countChanged(f *reader.File) (count int) {
+	for i := range f.Items {
+		if f.Items[i].Context().ChangedBy != "" {
+			count++
+		}
+	}
+	for i := range f.Operations {
+		if f.Operations[i].Context().ChangedBy != "" {
+			count++
+		}
+	}
+	return count
+}

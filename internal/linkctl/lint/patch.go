@@ -73,6 +73,12 @@ func (d *Document) placeInRepository() (top, name string, err error) {
 	if isWithin(current, top) && current != filepath.Dir(current) { // the whole file system is no repository
 		top = current
 	}
+	if files.RepositoryOf(filepath.Dir(file)) == "" { // a symbolic link may lead into one
+		target, err := filepath.EvalSymlinks(file)
+		if err == nil && files.RepositoryOf(filepath.Dir(target)) != "" { // a pipe has no target
+			file = target
+		}
+	}
 	top = cmp.Or(files.RepositoryOf(filepath.Dir(file)), top)
 
 	name, err = filepath.Rel(top, file)

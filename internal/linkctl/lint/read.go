@@ -16,6 +16,9 @@ import (
 func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	docs := l.Documents(args)
 	parseAll(docs, l.Fill)
+	if l.SearchRepository {
+		rereadModules(docs)
+	}
 	collectSecrets(docs)
 
 	around := &surroundings{configs: configs{}, commands: commandsOf(docs), brokers: brokersOf(docs), aboutLinks: map[string]bool{}}

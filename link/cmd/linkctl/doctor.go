@@ -236,12 +236,13 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 		return nil, fmt.Errorf("the listing is of cluster %s, not of %s", from.LocalCluster, cluster)
 	}
 	from.LocalCluster = cmp.Or(from.LocalCluster, cluster)
-	definitions, err := e.wanted(wanted)
+	definitions, gaps, err := e.wanted(wanted)
 	if err != nil {
 		return nil, err
 	}
 	w := &way{from: from, wanted: definitions}
 	w.steps, w.findings = doctor.Plan(from, definitions, goal, o)
+	w.findings = append(w.findings, gaps...)
 	w.noteConditions()
 
 	secrets := lint.SecretsOf(definitions)
@@ -328,24 +329,30 @@ func definesLink(file string, data []byte) bool {
 }
 
 // wanted reads the files with the wanted definitions. It returns an error if a file can't be
-// read completely.
-func (e *env) wanted(names []string) (files []*reader.File, err error) {
-	list, _ := e.linter().Read(names)
+// read completely. Gaps has a warning for each incomplete search for patches.
+func (e *env) wanted(names []string) (files []*reader.File, gaps []doctor.Finding, err error) {
+	linter := e.linter()
+	linter.SearchRepository = true
+	list, _ := linter.Read(names)
 	for _, d := range list {
 		switch {
 		case d.Err != nil:
-			return nil, fmt.Errorf("%s: %w", d.Name, d.Err)
+			return nil, nil, fmt.Errorf("%s: %w", d.Name, d.Err)
 		case d.Defines() && !d.Legible():
 			e.dropped(d)
-			return nil, fmt.Errorf("%s: can't be read completely; see the messages above", d.Name)
+			return nil, nil, fmt.Errorf("%s: can't be read completely; see the messages above", d.Name)
 		case !slices.Contains(files, d.Read):
 			files = append(files, d.Read)
 		}
 	}
 	for _, err := range lint.MarkPatched(list) {
-		e.tell("warning: a patch of Kustomize may have been missed: %s", clean(err.Error()))
+		gaps = append(gaps, doctor.Finding{
+			Severity: validate.SeverityWarning, Code: "wanted-unresolved",
+			Text: "a patch of Kustomize may have been missed: " + clean(err.Error()),
+			Cure: "Check that no patch of a link is there, or save the finished definition outside the repository, and pass that.",
+		})
 	}
-	return files, nil
+	return files, gaps, nil
 }
 
 // combine joins the findings that differ only in their topic, so that the text of an outage is as long

@@ -1,0 +1,99 @@
+package patches
+
+import (
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+)
+
+// A deployment is a resource of Flux or Argo CD that applies a kustomization of its own to a folder of the repository.
+
+// fluxVersion is the beginning of the apiVersion of Flux's Kustomization.
+const fluxVersion = "kustomize.toolkit.fluxcd.io/v"
+
+// deploymentKinds are the kinds of deployments.
+var deploymentKinds = []string{"Kustomization", "HelmRelease", "Application", "ApplicationSet"}
+
+var (
+	// changingField matches a field of a kustomization that may change a link, or a place where a template may insert one.
+	changingField = regexp.MustCompile(`(?m)\b(?:patches\w*|namePrefix|nameSuffix|components)"?:|(?:^|\bkustomize:|\bspec:)[ \t]*\$`)
+	// folderField matches a field that names the folder of a deployment. The path of a JSON patch begins with a slash.
+	folderField = regexp.MustCompile(`\b(?:path|chart)"?:[ \t]*["']?([^\s"',{}/][^\s"',}]*)`)
+	// deploymentVersion matches the apiVersion of a deployment.
+	deploymentVersion = regexp.MustCompile(`apiVersion"?:[ \t]*["']?(?:argoproj\.io|(?:helm|kustomize)\.toolkit\.fluxcd\.io)/`)
+)
+
+// mayBeDeployment reports whether a document has the fields of a deployment, and is not their schema.
+func mayBeDeployment(text []byte) bool {
+	hasFields := contains(text, fluxVersion) || contains(text, "kustomize:") || contains(text, `"kustomize":`)
+	return hasFields && !contains(text, "\nkind: CustomResourceDefinition")
+}
+
+// addDeployments adds the deployments at any depth of a document, which may have the values of a chart.
+func (s *search) addDeployments(src source) {
+	if !src.isParsed || changingField.MatchString(src.doc.Get("spec", "templatePatch").String()) {
+		s.addUnreadDeployment(src)
+		return
+	}
+
+	if isArgoSource(src.file) {
+		s.addDeployment(src.file, path.Dir(src.file), src.doc.Get("kustomize"))
+	}
+	for n := range src.doc.Within() {
+		switch chart := n.Get("chart", "spec", "chart"); {
+		case strings.HasPrefix(n.Get("apiVersion").String(), fluxVersion):
+			s.addDeployment(src.file, n.Get("spec", "path").String(), n.Get("spec"))
+		case n.Get("path") != nil: // a source of Argo CD
+			s.addDeployment(src.file, n.Get("path").String(), n.Get("kustomize"))
+		case chart != nil: // a HelmRelease of Flux
+			for _, renderer := range n.Get("postRenderers").Each() {
+				s.addDeployment(src.file, chart.String(), renderer.Get("kustomize"))
+			}
+		case n.Scalar() && deploymentVersion.MatchString(n.Text) && strings.Contains(n.Text, linkKind): // a resource as a text
+			s.addUnreadDeployment(source{file: src.file, text: []byte(n.Text)})
+		}
+	}
+}
+
+// isArgoSource reports whether a file has the settings of Argo CD for its own folder.
+func isArgoSource(file string) bool { return strings.HasPrefix(path.Base(file), ".argocd-source") }
+
+func (s *search) addDeployment(file, dir string, kustomization *document.Node) {
+	if kustomization != nil {
+		s.add(&includer{file: file, patched: s.patchedBy(file, kustomization, path.Join(".", dir))}, s.deployedPaths(dir)...)
+	}
+}
+
+// addUnreadDeployment records that a document which was not parsed may change all links in the folders that it names.
+func (s *search) addUnreadDeployment(src source) {
+	text := comment.ReplaceAll(src.text, nil)
+	if !changingField.Match(text) {
+		return
+	}
+
+	folders := folderField.FindAllSubmatch(text, -1)
+	switch {
+	case isArgoSource(src.file):
+		s.addUnread(src.file, s.deployedPaths(path.Dir(src.file))...)
+	case deploymentVersion.Match(text) && (folders == nil || contains(text, linkKind)):
+		s.addUnread(src.file, wildcard)
+	}
+	for _, folder := range folders {
+		s.addUnread(src.file, s.deployedPaths(string(folder[1]))...)
+	}
+}
+
+// deployedPaths returns what a deployment of a folder includes: its kustomization or, without one, all its files.
+func (s *search) deployedPaths(dir string) []string {
+	if strings.ContainsAny(dir, expressionSigns) {
+		return pathsOf(".", "./"+dir)
+	}
+
+	dir = path.Join(".", dir)
+	if s.kustomizationIn(dir) != "" {
+		return []string{dir}
+	}
+	return []string{dir, path.Join(dir, wildcard)}
+}

@@ -1,0 +1,170 @@
+package patches
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+)
+
+const linkKind = "ClusterLink"
+
+// patchFields are the fields of a kustomization whose entries are patches.
+var patchFields = []string{"patches", "patchesStrategicMerge", "patchesJson6902"}
+
+// patchedBy returns the links that a kustomization may change among those that it includes. Its paths begin at dir.
+func (s *search) patchedBy(file string, doc *document.Node, dir string) names {
+	patched := names{}
+	renames := doc.Get("namePrefix").String()+doc.Get("nameSuffix").String() != ""
+	if renames || len(doc.Get("transformers").Each()) > 0 || isComputed(doc) {
+		patched[wildcard] = true
+	}
+
+	for _, field := range patchFields {
+		for _, entry := range doc.Get(field).Each() {
+			p := s.patchOf(entry, dir)
+			maps.Copy(patched, p.own)
+			if len(p.inserted) > 0 { // the deployment that gets them may be of any folder
+				s.add(&includer{file: file, patched: p.inserted}, wildcard)
+			}
+		}
+	}
+	for _, entry := range doc.Get("replacements").Each() {
+		if entry.Get("targets") == nil { // they are in another file
+			patched[wildcard] = true
+		}
+		for _, target := range entry.Get("targets").Each() {
+			patched.addTarget(target.Get("select", "kind"), target.Get("select", "name"))
+		}
+	}
+	for _, entry := range doc.Get("components").Each() {
+		maps.Copy(patched, s.patchedByComponent(s.symlinks.resolve(join(dir, entry.String()))))
+	}
+	return patched
+}
+
+// isComputed reports whether a template decides which fields a kustomization has.
+func isComputed(doc *document.Node) bool {
+	if doc == nil {
+		return false
+	}
+	isExpression := func(f document.Field) bool { return strings.ContainsAny(f.Name, expressionSigns) }
+	return strings.ContainsAny(doc.String(), expressionSigns) || slices.ContainsFunc(doc.Fields, isExpression)
+}
+
+// patchedByComponent is like [search.patchedBy] for the component in a folder.
+func (s *search) patchedByComponent(dir string) names {
+	if patched, isRead := s.components[dir]; isRead {
+		return patched
+	}
+	s.components[dir] = names{wildcard: true} // the result in a circle, and if the component can't be read
+
+	file := s.kustomizationIn(dir)
+	text, err := s.read(file)
+	if err != nil {
+		return s.components[dir]
+	}
+	patched, aliased := names{}, 0
+	for _, part := range document.SplitYAML(text) {
+		src := parseTemplate(file, part.Text, &aliased)
+		if !src.isParsed {
+			return s.components[dir]
+		}
+		maps.Copy(patched, s.patchedBy(file, src.doc, dir))
+	}
+	s.components[dir] = patched
+	return patched
+}
+
+// patch has the links that an entry of patches may change.
+type patch struct {
+	// own are its targets. A patch without a target is for the resources with its own kind and name.
+	own names
+	// inserted are the targets of the patches that it adds to a deployment.
+	inserted names
+}
+
+func (s *search) patchOf(entry *document.Node, dir string) patch {
+	target := entry.Get("target")
+	if target == nil {
+		return s.readPatch(entry, dir)
+	}
+
+	p := patch{own: names{}}
+	p.own.addTarget(target.Get("kind"), target.Get("name"))
+	if kind := target.Get("kind").String(); slices.Contains(deploymentKinds, kind) || !literalName.MatchString(kind) {
+		p.inserted = s.readPatch(entry, dir).inserted
+	}
+	return p
+}
+
+// readPatch reads the content of a patch, which is in the entry or in a file.
+func (s *search) readPatch(entry *document.Node, dir string) patch {
+	if text := entry.Get("patch"); text.Scalar() {
+		return parsePatch([]byte(text.Text))
+	}
+	name := cmp.Or(entry.Get("path"), entry)
+	if !name.Scalar() {
+		p := patch{names{}, names{}}
+		p.add(entry)
+		return p
+	}
+
+	file := join(dir, name.Text)
+	if p, isRead := s.patchFiles[file]; isRead {
+		return p
+	}
+	text, err := s.read(file)
+	if err != nil {
+		return patch{own: names{wildcard: true}}
+	}
+	s.patchFiles[file] = parsePatch(text)
+	return s.patchFiles[file]
+}
+
+func parsePatch(text []byte) patch {
+	p, aliased := patch{names{}, names{}}, 0
+	for _, part := range document.SplitYAML(text) {
+		switch doc, _, bad := document.ParseYAML(&aliased, part); {
+		case bad != nil:
+			p.own[wildcard] = true
+			if contains(part.Text, "target:") && contains(part.Text, linkKind) {
+				p.inserted[wildcard] = true
+			}
+		case doc != nil && doc.Kind != document.NullKind:
+			p.add(doc)
+		}
+	}
+	return p
+}
+
+// add adds the targets of a document of the patch.
+func (p patch) add(doc *document.Node) {
+	p.own.addTarget(doc.Get("kind"), doc.Get("metadata", "name"))
+	for n := range doc.Within() {
+		switch text, target := n.Get("patch"), n.Get("target"); {
+		case !text.Scalar():
+		case target != nil:
+			p.inserted.addTarget(target.Get("kind"), target.Get("name"))
+		case strings.Contains(text.Text, linkKind):
+			p.inserted[wildcard] = true
+		}
+	}
+}
+
+// literalName matches a kind or a name that is not a regular expression.
+var literalName = regexp.MustCompile(`^[\w-]+$`)
+
+// addTarget adds the links that a kind and a name select. Each may be missing, or be a regular expression.
+func (n names) addTarget(kind, name *document.Node) {
+	switch {
+	case literalName.MatchString(kind.String()) && kind.Text != linkKind:
+	case literalName.MatchString(name.String()):
+		n[name.Text] = true
+	default:
+		n[wildcard] = true
+	}
+}

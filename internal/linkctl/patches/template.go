@@ -1,0 +1,63 @@
+package patches
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+)
+
+// expressionSigns are the characters with which an expression of a template can begin.
+const expressionSigns = "${<%[@#"
+
+// source is a YAML document that may be a template.
+type source struct {
+	file string
+	// text has the lines of all branches, and $ in place of each expression and of lines that the template inserts.
+	text []byte
+	// doc is nil if the text is empty or not parsed.
+	doc *document.Node
+	// isParsed is false if the text is malformed or too long, or if its branches repeat a key.
+	isParsed bool
+}
+
+var (
+	// controlLine matches a line with one directive or comment of Go or Jinja that inserts nothing.
+	controlLine = regexp.MustCompile(`(?m)^[ \t]*#?(?:` +
+		`\{\{-?[ \t]*(?:(?:if|else|end|range|with|define)\b|/\*|\$\w+[ \t]*:?=)[^{}\n]*\}\}|` +
+		`\{%[-+]?[ \t]*(?:if|elif|else|end\w*|for|set|raw)\b[^%\n]*%\}|\{#[^#\n]*#\})[ \t\r]*$`)
+	// expression matches any other directive of Go, Jinja or ERB.
+	expression = regexp.MustCompile(`\{\{(?:[^{}\n]|\{\{[^{}\n]*\}\}|"\{\{"|"\}\}")*\}\}|\{%[^%\n]*%\}|<%[^%\n]*%>`)
+	// yttValue matches a value that ytt computes, with the colon or the dash before it.
+	yttValue = regexp.MustCompile(`([:-][ \t]+)#@ .*`)
+	// metadata matches that field and the first letter of the next one. Templates often insert labels there.
+	metadata = regexp.MustCompile(`(?m)^metadata:.*\n(?:(?:[^\w\n].*)?\n)*(\w)`)
+)
+
+// parseTemplate parses one document of a file. Aliased is as for [document.ParseYAML].
+func parseTemplate(file string, text []byte, aliased *int) source {
+	if slices.ContainsFunc([]string{"{{", "{%", "{#", "<%", "#@"}, func(start string) bool { return contains(text, start) }) {
+		text = controlLine.ReplaceAll(text, nil)
+		text = expression.ReplaceAllLiteral(text, []byte("$"))
+		text = yttValue.ReplaceAll(text, []byte("${1}$$"))
+		text = metadata.ReplaceAll(text, []byte("${1}"))
+	}
+
+	doc, repeated, bad := document.ParseYAML(aliased, document.YAMLPart{Text: text})
+	if bad != nil || len(repeated) > 0 || doc.Scalar() {
+		return source{file: file, text: text}
+	}
+	return source{file: file, text: text, doc: doc, isParsed: true}
+}
+
+// yttOverlay matches the annotation with which a document changes the documents of other files.
+var yttOverlay = regexp.MustCompile(`(?m)^#@overlay/match\s.*`)
+
+// MayOverlayLinks reports whether a YAML file has an overlay of ytt that is not limited to another kind of resource.
+func MayOverlayLinks(text []byte) bool {
+	if !contains(text, "#@overlay/match") {
+		return false
+	}
+	namesLinks := contains(text, linkKind)
+	return slices.ContainsFunc(yttOverlay.FindAll(text, -1), func(line []byte) bool { return namesLinks || !contains(line, "kind") })
+}

@@ -1,0 +1,161 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const (
+	patchOfLink  = "patches:\n- {path: p.yaml, target: {name: dr}}\n"
+	patchOfKafka = "patches:\n- {path: p.yaml, target: {kind: Kafka}}\n"
+	fluxOfBase   = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec:\n  path: ./base\n"
+	fluxPatch    = "  patches: [{target: {name: dr}}]\n"
+)
+
+func kustomizedLink() fileTexts {
+	return fileTexts{"base/link.yaml": aclResource, "base/kustomization.yaml": "resources: [link.yaml]\n"}
+}
+
+func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
+	const plain, template = "prod/kustomization.yaml", "prod/kustomization.yaml.j2"
+	const base, own = "resources:\n- ../base\n", "resources:\n- web.yaml\n"
+	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
+		"condition":           {template: base + "{% if dr %}\n" + patchOfLink + "{% endif %}\n"},
+		"first branch":        {template: base + "{{ if .dr }}\n" + patchOfLink + "{{ else }}\n" + patchOfKafka + "{{ end }}\n"},
+		"inserted patches":    {template: base + "patches:\n  {{ patches | to_yaml }}\n"},
+		"included file":       {template: "{% include 'common.j2' %}\n"},
+		"computed base":       {template: "resources:\n- {{ base }}\n" + patchOfLink},
+		"variable in a base":  {plain + ".in": "resources:\n- ../${BASE}\n" + patchOfLink},
+		"other delimiters":    {template: "resources:\n- [[ base ]]\n" + patchOfLink},
+		"ERB":                 {plain + ".erb": base + "<% if dr %>\n" + patchOfLink + "<% end %>\n"},
+		"ytt":                 {plain: base + "patches: #@ data.values.patches\n"},
+		"rendered elsewhere":  {"roles/kafka/templates/kustomization.yaml.j2": base + patchOfLink},
+		"variant":             {"prod/kustomization-dr.yaml": base + patchOfLink},
+		"any name":            {"prod/dr.yaml": "apiVersion: kustomize.config.k8s.io/v1beta1\n" + base + patchOfLink},
+		"malformed":           {plain: "resources:\r\n\r\n- ../base\r\npatches: [\r\n"},
+		"long":                {plain: base + strings.Repeat("#\n", 1<<17) + patchOfLink},
+		"Latin-1":             {plain: "# Z\xfcrich\n" + base + patchOfLink},
+		"template in between": {template: "{% if dr %}\n" + base + "{% endif %}\n", "eu/kustomization.yaml": "resources: [../prod]\n" + patchOfLink},
+		"chart":               {plain: "helmGlobals: {chartHome: ..}\nhelmCharts: [{name: base}]\n" + patchOfLink},
+		"URL":                 {plain: "resources:\n- https://example.com/a/b/c//base?ref=${TAG}\n" + patchOfLink},
+		"URL of SSH":          {plain: "resources:\n- git@example.com:a/b.git/base\n" + patchOfLink},
+		"URL of a file":       {plain: "resources:\n- https://example.com/a/b/main/base/link.yaml\n" + patchOfLink},
+		"way round":           {plain: "resources:\n- ../../checkout/base\n" + patchOfLink},
+	}, map[string]fileTexts{
+		"condition of another patch": {template: base + "{% if big %}\n" + patchOfKafka + "{% endif %}\n"},
+		"computed namespace":         {template: base + "namespace: {{ env }}\n"},
+		"computed file":              {template: "resources:\n- {{ app }}.yaml\nnamePrefix: a-\n"},
+		"malformed, of other files":  {plain: own + "patches: [\n"},
+		"URL of another folder":      {plain: "resources:\n- https://example.com/a/b/deploy/base\nnamePrefix: a-\n"},
+		"URL of another file":        {plain: "resources:\n- https://example.com/a/b/${TAG}/install.yaml\nnamePrefix: a-\n"},
+		"comments":                   {plain: "# nothing yet\n"},
+	})
+}
+
+func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
+	const argo = "apiVersion: argoproj.io/v1alpha1\nspec:\n  source:\n    path: base\n    kustomize:\n"
+	const ofFlux = "patches:\n- target: {kind: Kustomization}\n  patch: |\n    spec: {patches: [{patch: x, target: {kind: KIND}}]}\n"
+	padding := strings.Repeat("#"+strings.Repeat("x", 1022)+"\n", 1100)
+	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
+		"long file":          {"a.yaml": padding + "---\n" + fluxOfBase + fluxPatch},
+		"long document":      {"a.yaml": fluxOfBase + padding[:1<<18] + fluxPatch},
+		"UTF-16":             {"a.yaml": "\xff\xfe" + strings.Join(strings.Split(fluxOfBase+fluxPatch, ""), "\x00") + "\x00"},
+		"malformed":          {"a.yaml": fluxOfBase + "  patches: [\n"},
+		"malformed, no path": {"a.yaml": "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec:\n  patches: [{path: /spec\n"},
+		"inserted fields":    {"a.yaml": fluxOfBase + "  {{- toYaml .Values.more | nindent 2 }}\n"},
+		"inserted in Argo":   {"a.yaml": argo + "      {{- toYaml .Values.more | nindent 6 }}\n"},
+		"path in branches":   {"a.yaml": fluxOfBase + "  {{ else }}\n  path: ./web\n" + fluxPatch},
+		"JSON":               {"a.json": `{"spec": {"source": {"path": "base", "kustomize": {"namePrefix": "a-"}}}}`},
+		"templatePatch":      {"a.yaml": "spec:\n  template: {spec: {source: {path: base}}}\n  templatePatch: 'spec: {source: {kustomize: {namePrefix: a-}}}'\n"},
+		"patched deployment": {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "ClusterLink", 1)},
+		"long overlay":       {"base/a.yaml": padding + "#@overlay/match by=overlay.all\n---\nspec: {}\n"},
+	}, map[string]fileTexts{
+		"long file without patches": {"a.yaml": padding + "---\n" + fluxOfBase},
+		"inserted labels":           {"a.yaml": "metadata:\n  name: a\n{{ include \"labels\" . | indent 2 }}\n" + fluxOfBase},
+		"malformed, other folder":   {"a.yaml": strings.Replace(fluxOfBase, "base", "web", 1) + "  patches: [\n"},
+		"schema":                    {"a.yaml": "---\nkind: CustomResourceDefinition\npath: {type: string}\nkustomize: {patches: {type: array}}\n"},
+		"deployment of other kinds": {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "Kafka", 1)},
+	})
+}
+
+// symlinkIn makes a symbolic link below the current directory, for which TOP stands in the target.
+func symlinkIn(t *testing.T, name, target string) {
+	t.Helper()
+	top, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink(strings.Replace(target, "TOP", top, 1), name); err != nil {
+		t.Skipf("no symbolic links: %v", err)
+	}
+}
+
+func TestPatchIsFoundBehindASymbolicLink(t *testing.T) {
+	for name, c := range map[string]struct{ target, resource, passed string }{
+		"folder":            {"../base", "shared", "base"},
+		"file":              {"../base/link.yaml", "shared", "base"},
+		"within a path":     {"..", "shared/base", "base"},
+		"absolute":          {"TOP/base", "shared", "base"},
+		"passed through it": {"../base", "../base", "prod/shared/link.yaml"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			liveLink(t, with(kustomizedLink(), fileTexts{"prod/kustomization.yaml": "resources: [circle, " + c.resource + "]\n" + patchOfLink}))
+			symlinkIn(t, "prod/shared", c.target)
+			symlinkIn(t, "prod/circle", "circle")
+			wantNoSteps(t, c.passed)
+		})
+	}
+	t.Run("in a folder of Flux", func(t *testing.T) {
+		liveLink(t, fileTexts{"link.yaml": aclResource, "base/a.yaml": fluxOfBase + fluxPatch})
+		wantSteps(t, "link.yaml")
+		symlinkIn(t, "base/dr.yaml", "../link.yaml")
+		wantNoSteps(t, "link.yaml")
+	})
+}
+
+func TestPlanNamesAFileThatWasNotSearched(t *testing.T) {
+	liveLink(t, with(kustomizedLink(), fileTexts{"dump.yaml": "a: b\n"}))
+	if err := os.Truncate("dump.yaml", 64<<20+1); err != nil {
+		t.Fatal(err)
+	}
+	code, out, _ := call("plan", "--format", "json", "--to", "base", "--cluster", "lkc-west01", "now.json", "dr.json")
+	if code != exitOK || !strings.Contains(out, "dump.yaml has more than 64 MiB") {
+		t.Errorf("plan exits with %d, want 0 and a finding about the file:\n%s", code, out)
+	}
+}
+
+func moduleWithInput() fileTexts {
+	return fileTexts{"tf/main.tf": "variable \"c\" {}\n" + moduleWith("var.c"), "tf/terraform.tfvars": "c = " + aclMap + "\n"}
+}
+
+func TestFileOfVariablesIsFoundFromAnyFolder(t *testing.T) {
+	for name, c := range map[string]struct{ from, to string }{
+		"from the module":    {"tf", "."},
+		"from the variables": {"env", "../tf"},
+		"from outside":       {t.TempDir(), "TOP/tf/main.tf"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			repository(t, with(moduleWithInput(), fileTexts{"env/prod.tfvars": "c = {}\n", ".git/HEAD": "\n"}))
+			top, err := filepath.Abs(".")
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Chdir(c.from)
+
+			code, out, notes := callWith(listedLink, "plan", "--to", strings.Replace(c.to, "TOP", top, 1), "--cluster", "lkc-west01", "-")
+			if code != exitInvalid || !strings.Contains(notes, "env/prod.tfvars may change") {
+				t.Errorf("plan exits with %d, want 1 and the file:\n%s%s", code, out, notes)
+			}
+		})
+	}
+}
+
+func TestFileOfVariablesIsFoundBehindASymbolicLink(t *testing.T) {
+	liveLink(t, with(moduleWithInput(), fileTexts{"net/main.tf": "variable \"c\" {}\n", "net/env/prod.tfvars": "c = {}\n"}))
+	symlinkIn(t, "tf/circle", "..")
+	wantSteps(t, "tf")
+	symlinkIn(t, "tf/env", "../net/env")
+	wantNoSteps(t, "tf")
+}
