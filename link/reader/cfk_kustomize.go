@@ -3,6 +3,7 @@ package reader
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -34,10 +35,11 @@ func (d *disk) isKustomized() bool {
 // kind ClusterLink. The keys of files are paths in the repository.
 //
 // MarkPatched reads all YAML and JSON files of the repository, unless none of the given files has a ClusterLink. A
-// kustomization that it can't read or parse counts as a patch of each link that it may include.
+// kustomization that it can't parse counts as a patch of each link that it may include.
 //
-// It returns an error if the search is incomplete: a folder can't be listed, another file can't be read or has more than
-// 64 MiB, or the repository has more than 200 000 files. It then marks the links for which it has found a patch.
+// It returns an error if a key is outside the repository, or if the search is incomplete: a folder can't be listed, a file
+// can't be read or has more than 64 MiB, or the repository has more than 200 000 files. It then marks the links for which it
+// has found a patch.
 func MarkPatched(repository fs.FS, files map[string]*File) error {
 	var index *patches.Index
 	var err error
@@ -49,6 +51,9 @@ func MarkPatched(repository fs.FS, files map[string]*File) error {
 			}
 			if index == nil {
 				index, err = patches.Find(repository, toolFolders)
+			}
+			if err == nil && !fs.ValidPath(path.Clean(name)) {
+				err = fmt.Errorf("reader: %q is not a path within the repository", name)
 			}
 			item.context.ChangedBy = cmp.Or(item.context.ChangedBy, index.PatcherOf(name, item.resource.Get("metadata", "name").String()))
 		}

@@ -59,9 +59,21 @@ func FuzzFilesBesideADefinition(f *testing.F) {
 func TestLockedFolderMayChangeAModule(t *testing.T) {
 	module := []byte("resource \"confluent_cluster_link\" \"a\" {\n link_name = var.name\n}\n")
 	folder := lockedFS{fstest.MapFS{"main.tf": {Data: module}, "a/main.tf": {Data: module}, "terraform.tfvars": {Data: []byte(`name = "a"`)}}}
-	for _, file := range []string{"main.tf", "a/main.tf"} {
-		if got := reader.ReadFileIn(folder, file, module, reader.Terraform).Items[0].Context().ChangedBy; got != "a/* (the folder can't be listed)" {
-			t.Errorf("the link of %s is changed by %q, want the locked folder", file, got)
+	if c := reader.ReadFileIn(folder, "main.tf", module, reader.Terraform).Items[0].Context(); c.UnlistedFolder != "a" || c.ChangedBy != "" {
+		t.Errorf("above the locked folder, got %+v, want only its name", c)
+	}
+	if c := reader.ReadFileIn(folder, "a/main.tf", module, reader.Terraform).Items[0].Context(); c.ChangedBy != "a/*override.tf" {
+		t.Errorf("in the locked folder, got %+v, want a change by its override files", c)
+	}
+}
+
+func TestMarkPatchedCleansOrRejectsAKey(t *testing.T) {
+	repository := fstest.MapFS{"kustomization.yaml": {Data: []byte("resources: [links.yaml]\nnamePrefix: a-")}}
+	for key, isValid := range map[string]bool{"./links.yaml": true, "/top/links.yaml": false, "../links.yaml": false} {
+		f := reader.ReadFile("links.yaml", []byte(twoResources), reader.CFK)
+		err := reader.MarkPatched(repository, map[string]*reader.File{key: f})
+		if by := f.Items[0].Context().ChangedBy; (err == nil) != isValid || (by != "") != isValid {
+			t.Errorf("for %s, got the patcher %q and the error %v", key, by, err)
 		}
 	}
 }

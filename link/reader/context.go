@@ -73,6 +73,9 @@ type Context struct {
 	// Terraform an override file, ignore_changes, or a file for -var-file with another value. After [MarkPatched], it may
 	// be a kustomization. It also applies to the mirror topics in a link's definition.
 	ChangedBy string
+	// UnlistedFolder is, in Terraform, the path of a folder that can't be listed, and so was not searched for the files of
+	// variables that would set ChangedBy.
+	UnlistedFolder string
 	// Links are, for a mirror topic of a Terraform module, the links in all files of the module that have the name
 	// of its link. They must not be changed.
 	Links []*Item

@@ -41,6 +41,10 @@ func ReadModules(folder fs.FS, files map[string][]byte) map[string]*File {
 	for name, f := range w.found {
 		for i := range f.items {
 			f.items[i].format = Terraform
+			f.items[i].context.UnlistedFolder = w.unlisted
+		}
+		for i := range f.operations {
+			f.operations[i].context.UnlistedFolder = w.unlisted
 		}
 		all[name] = f.file(name, w.texts[name], document.NewSource(w.texts[name]))
 	}
@@ -81,6 +85,8 @@ type workspace struct {
 	// shared and spellings have the results of [workspace.sharedVariableFiles] and [workspace.spellingsIn].
 	shared    map[string][]string
 	spellings map[string]map[string]string
+	// unlisted is the [Context.UnlistedFolder] of all results.
+	unlisted string
 	// calls counts the calls of modules that were followed.
 	calls int
 }

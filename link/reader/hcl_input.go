@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"path"
@@ -118,8 +119,7 @@ var sampleName = regexp.MustCompile(`(?i)(?:^|[._-])(?:example|sample|template)[
 func (w *workspace) variableFiles(dir string, followsLinks bool) (names []string) {
 	entries, ok := w.entries(dir)
 	if !ok {
-		w.spellings[unlistedFile(dir)] = nil
-		return []string{unlistedFile(dir)}
+		w.unlisted = cmp.Or(w.unlisted, dir)
 	}
 
 	for _, e := range entries {

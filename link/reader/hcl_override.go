@@ -49,7 +49,7 @@ func isOverride(name string) bool { return overrideName.MatchString(path.Base(na
 func (w *workspace) readOverrides(dir string, parsed []*hclFile) overrides {
 	o := overrides{files: map[string]string{}}
 	if _, ok := w.entries(dir); !ok {
-		o.unreadFile = unlistedFile(dir)
+		o.unreadFile = path.Join(dir, "*override.tf")
 	}
 
 	isRead := map[string]bool{}
@@ -76,9 +76,6 @@ func (w *workspace) readOverrides(dir string, parsed []*hclFile) overrides {
 	}
 	return o
 }
-
-// unlistedFile returns a path that stands for the files of a directory that can't be listed.
-func unlistedFile(dir string) string { return path.Join(dir, "* (the folder can't be listed)") }
 
 func (o *overrides) addHCL(f *hclFile) {
 	for _, b := range f.resources("") {

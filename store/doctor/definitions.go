@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -73,8 +74,28 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 		}
 		p.readOperations(d, f.Operations)
 	}
+	p.reportUnlistedFolders(files)
 	slices.SortStableFunc(d.links, func(a, b *reader.Item) int { return cmp.Compare(creationRank(a), creationRank(b)) })
 	return d
+}
+
+// reportUnlistedFolders adds a warning for each [reader.Context.UnlistedFolder].
+func (p *planner) reportUnlistedFolders(files []*reader.File) {
+	folders := map[string]bool{}
+	for _, f := range files {
+		for i := range f.Items {
+			folders[f.Items[i].Context().UnlistedFolder] = true
+		}
+		for i := range f.Operations {
+			folders[f.Operations[i].Context().UnlistedFolder] = true
+		}
+	}
+	delete(folders, "")
+
+	for _, folder := range slices.Sorted(maps.Keys(folders)) {
+		p.add(codeUnresolved, validate.SeverityWarning, "", "", "a file of variables may have been missed: the folder "+folder+" can't be listed",
+			"Check that Terraform gets no file from there, or pass the output of terraform show -json for a plan.")
+	}
 }
 
 // nameFor finds the link's name for a definition without one, such as a file of properties. That is the listed link

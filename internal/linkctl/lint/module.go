@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -59,27 +60,26 @@ func readRoot(root string, docs []*Document) {
 	}
 }
 
-// rereadModules reads each module again from the top of its repository, unless that was its root. A document gets the new
-// result only if that shows more definitions which another file may change.
+// rereadModules reads each module again from the top of its repository. A document gets the new result only if that has
+// more doubts. Otherwise the wider view could change which files the module's commands get.
 func rereadModules(docs []*Document) {
 	byRepository := map[string]map[*Document]string{}
 	for _, d := range docs {
-		if d.module == nil || d.Err != nil || d.Name == StdinName {
+		if d.module == nil || d.Err != nil {
 			continue
 		}
-		top, name, err := d.placeInRepository()
-		switch {
-		case err != nil:
-			d.Err = err
-		case filepath.Join(d.root, name) == filepath.Clean(d.Name):
-		case byRepository[top] == nil:
-			byRepository[top] = map[*Document]string{d: name}
-		default:
+		var places map[string]string
+		places, d.Err = d.placesInRepositories()
+		for top, name := range places {
+			if byRepository[top] == nil {
+				byRepository[top] = map[*Document]string{}
+			}
 			byRepository[top][d] = name
 		}
 	}
 
-	for top, names := range byRepository {
+	for _, top := range slices.Sorted(maps.Keys(byRepository)) {
+		names := byRepository[top]
 		if err := Protect("reading", func() { rereadIn(top, names) }); err != nil {
 			for d := range names {
 				d.Err = err
@@ -90,31 +90,47 @@ func rereadModules(docs []*Document) {
 
 func rereadIn(top string, names map[*Document]string) {
 	texts := map[string][]byte{}
+	isSameView := true
 	for d, name := range names {
 		texts[name] = d.module
+		isSameView = isSameView && filepath.Join(d.root, name) == filepath.Clean(d.Name)
+	}
+	if isSameView {
+		return
 	}
 
 	folder, done := openFolder(top)
 	defer done()
 	read := reader.ReadModules(folder, texts)
 	for d, name := range names {
-		if d.Read != nil && countChanged(read[name]) > countChanged(d.Read) {
+		if d.Read != nil && hasMoreDoubts(read[name], d.Read) {
 			d.Read, d.root = read[name], top
 		}
 	}
 }
 
-// countChanged counts the links and operations of a file that have a [reader.Context.ChangedBy].
-func countChanged(f *reader.File) (count int) {
-	for i := range f.Items {
-		if f.Items[i].Context().ChangedBy != "" {
-			count++
+// hasMoreDoubts reports whether another file may change more definitions of a than of b or, if as many, whether more
+// have a folder that was not searched.
+func hasMoreDoubts(a, b *reader.File) bool {
+	changedA, unlistedA := countDoubts(a)
+	changedB, unlistedB := countDoubts(b)
+	return cmp.Or(changedA-changedB, unlistedA-unlistedB) > 0
+}
+
+func countDoubts(f *reader.File) (changed, unlisted int) {
+	count := func(c reader.Context) {
+		if c.ChangedBy != "" {
+			changed++
 		}
+		if c.UnlistedFolder != "" {
+			unlisted++
+		}
+	}
+	for i := range f.Items {
+		count(f.Items[i].Context())
 	}
 	for i := range f.Operations {
-		if f.Operations[i].Context().ChangedBy != "" {
-			count++
-		}
+		count(f.Operations[i].Context())
 	}
-	return count
+	return changed, unlisted
 }

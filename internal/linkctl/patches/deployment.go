@@ -1,8 +1,11 @@
 package patches
 
 import (
+	"cmp"
+	"maps"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -12,6 +15,9 @@ import (
 
 // fluxVersion is the beginning of the apiVersion of Flux's Kustomization.
 const fluxVersion = "kustomize.toolkit.fluxcd.io/v"
+
+// argoWord is in each source of Argo CD.
+const argoWord = "repoURL"
 
 // deploymentKinds are the kinds of deployments.
 var deploymentKinds = []string{"Kustomization", "HelmRelease", "Application", "ApplicationSet"}
@@ -27,8 +33,8 @@ var (
 
 // mayBeDeployment reports whether a document has the fields of a deployment, and is not their schema.
 func mayBeDeployment(text []byte) bool {
-	hasFields := contains(text, fluxVersion) || contains(text, "kustomize:") || contains(text, `"kustomize":`)
-	return hasFields && !contains(text, "\nkind: CustomResourceDefinition")
+	hasWord := func(word string) bool { return contains(text, word) }
+	return slices.ContainsFunc([]string{fluxVersion, "kustomize:", `"kustomize":`, argoWord}, hasWord) && !hasWord("\nkind: CustomResourceDefinition")
 }
 
 // addDeployments adds the deployments at any depth of a document, which may have the values of a chart.
@@ -39,17 +45,17 @@ func (s *search) addDeployments(src source) {
 	}
 
 	if isArgoSource(src.file) {
-		s.addDeployment(src.file, path.Dir(src.file), src.doc.Get("kustomize"))
+		s.addDeployment(src, path.Dir(src.file), src.doc.Get("kustomize"))
 	}
 	for n := range src.doc.Within() {
 		switch chart := n.Get("chart", "spec", "chart"); {
 		case strings.HasPrefix(n.Get("apiVersion").String(), fluxVersion):
-			s.addDeployment(src.file, n.Get("spec", "path").String(), n.Get("spec"))
-		case n.Get("path") != nil: // a source of Argo CD
-			s.addDeployment(src.file, n.Get("path").String(), n.Get("kustomize"))
+			s.addDeployment(src, n.Get("spec", "path").String(), n.Get("spec"))
+		case n.Get("path") != nil && cmp.Or(n.Get("kustomize"), n.Get(argoWord)) != nil: // a source of Argo CD
+			s.addDeployment(src, n.Get("path").String(), n.Get("kustomize"))
 		case chart != nil: // a HelmRelease of Flux
 			for _, renderer := range n.Get("postRenderers").Each() {
-				s.addDeployment(src.file, chart.String(), renderer.Get("kustomize"))
+				s.addDeployment(src, chart.String(), renderer.Get("kustomize"))
 			}
 		case n.Scalar() && deploymentVersion.MatchString(n.Text) && strings.Contains(n.Text, linkKind): // a resource as a text
 			s.addUnreadDeployment(source{file: src.file, text: []byte(n.Text)})
@@ -60,28 +66,33 @@ func (s *search) addDeployments(src source) {
 // isArgoSource reports whether a file has the settings of Argo CD for its own folder.
 func isArgoSource(file string) bool { return strings.HasPrefix(path.Base(file), ".argocd-source") }
 
-func (s *search) addDeployment(file, dir string, kustomization *document.Node) {
-	if kustomization != nil {
-		s.add(&includer{file: file, patched: s.patchedBy(file, kustomization, path.Join(".", dir))}, s.deployedPaths(dir)...)
+func (s *search) addDeployment(src source, dir string, kustomization *document.Node) {
+	patched, paths := s.patchedBy(src.file, kustomization, path.Join(".", dir)), s.deployedPaths(dir)
+	s.add(&includer{file: src.file, patched: patched}, paths...)
+
+	for _, name := range []string{wildcard, src.doc.Get("metadata", "name").String()} {
+		group := s.deploymentsNamed(name)
+		maps.Copy(group.patched, patched)
+		group.paths = append(group.paths, paths...)
 	}
 }
 
 // addUnreadDeployment records that a document which was not parsed may change all links in the folders that it names.
 func (s *search) addUnreadDeployment(src source) {
 	text := comment.ReplaceAll(src.text, nil)
-	if !changingField.Match(text) {
+	if !contains(text, "kustomize") || !changingField.Match(text) {
 		return
 	}
 
 	folders := folderField.FindAllSubmatch(text, -1)
 	switch {
 	case isArgoSource(src.file):
-		s.addUnread(src.file, s.deployedPaths(path.Dir(src.file))...)
+		s.addUnread(src.file+notParsed, s.deployedPaths(path.Dir(src.file))...)
 	case deploymentVersion.Match(text) && (folders == nil || contains(text, linkKind)):
-		s.addUnread(src.file, wildcard)
+		s.addUnread(src.file+notParsed, wildcard)
 	}
 	for _, folder := range folders {
-		s.addUnread(src.file, s.deployedPaths(string(folder[1]))...)
+		s.addUnread(src.file+notParsed, s.deployedPaths(string(folder[1]))...)
 	}
 }
 

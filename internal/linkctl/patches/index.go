@@ -35,10 +35,10 @@ type Index struct {
 	patchersOfAll map[string]string
 }
 
-// PatcherOf returns the path of a file that may change the link which has this metadata.name in a file. It returns "" if
+// PatcherOf names, for a message, a file that may change the link which has this metadata.name in a file. It returns "" if
 // there is none.
 func (x *Index) PatcherOf(file, name string) string {
-	file = x.symlinks.resolve(file)
+	file = x.symlinks.resolve(path.Clean(file))
 	starts := []string{file, renderedName(file)}
 	if patcher := x.climb(starts, x.patchersOfAll, func(n names) bool { return n[wildcard] }); patcher != "" {
 		return patcher

@@ -17,7 +17,7 @@ func KustomizationNames() []string {
 
 var (
 	// kustomizationName also matches the names of templates and variants, which a script copies into place.
-	kustomizationName = regexp.MustCompile(`^(?:Kustomization(?:\.(?:j2|te?m?pl(?:ate)?))?|kustomization(?:[._-].*)?\.ya?ml(?:\.\w+)*)$`)
+	kustomizationName = regexp.MustCompile(`^(?:.*[._-])?[Kk]ustomization(?:(?:[._-].*)?\.ya?ml)?` + templateEndings + `$`)
 	// apiGroup matches the apiVersion of a document, up to the slash.
 	apiGroup = regexp.MustCompile(`(?m)^apiVersion:[ \t]*["']?([\w.-]+)`)
 )
@@ -44,9 +44,12 @@ func (s *search) kustomizationIn(dir string) string {
 
 func (s *search) addKustomization(src source) {
 	dir := path.Dir(src.file)
-	entries, patched := entriesOf(src.doc), s.patchedBy(src.file, src.doc, dir)
+	entries := entriesOf(src.doc)
+	in := &includer{file: src.file, patched: s.patchedBy(src.file, src.doc, dir), result: dir}
 	if !src.isParsed {
-		entries, patched = entriesInText(src.text), names{wildcard: true}
+		entries = entriesInText(src.text)
+		in.file += notParsed
+		in.patched[wildcard] = true
 	}
 
 	var paths []string
@@ -57,13 +60,26 @@ func (s *search) addKustomization(src source) {
 		}
 		paths = append(paths, pathsOf(dir, entry)...)
 	}
-	s.add(&includer{file: src.file, patched: patched, result: dir}, paths...)
+	s.add(in, paths...)
+}
+
+// get returns the value of a field of a kustomization, nil if it has none. Kustomize accepts any letter case.
+func get(doc *document.Node, field string) *document.Node {
+	if doc == nil {
+		return nil
+	}
+	for _, f := range doc.Fields {
+		if strings.EqualFold(f.Name, field) {
+			return doc.Get(f.Name)
+		}
+	}
+	return nil
 }
 
 // entriesOf returns the files and folders that a kustomization uses, as it spells them.
 func entriesOf(doc *document.Node) (entries []string) {
 	for _, field := range []string{"resources", "bases", "components"} {
-		for _, entry := range doc.Get(field).Each() {
+		for _, entry := range get(doc, field).Each() {
 			if entry.Scalar() {
 				entries = append(entries, entry.Text)
 			} else if entry.Kind != document.NullKind { // an expression such as [[ base ]]
@@ -72,14 +88,14 @@ func entriesOf(doc *document.Node) (entries []string) {
 		}
 	}
 	for _, field := range patchFields { // a patch may be taken for a definition
-		for _, entry := range doc.Get(field).Each() {
+		for _, entry := range get(doc, field).Each() {
 			if name := cmp.Or(entry.Get("path"), entry).String(); name != "" && !strings.ContainsAny(name, expressionSigns+"\n") {
 				entries = append(entries, name)
 			}
 		}
 	}
-	for _, chart := range doc.Get("helmCharts").Each() {
-		entries = append(entries, path.Join(cmp.Or(doc.Get("helmGlobals", "chartHome").String(), "charts"), chart.Get("name").String(), wildcard))
+	for _, chart := range get(doc, "helmCharts").Each() {
+		entries = append(entries, path.Join(cmp.Or(get(get(doc, "helmGlobals"), "chartHome").String(), "charts"), chart.Get("name").String(), wildcard))
 	}
 	return entries
 }
@@ -87,20 +103,24 @@ func entriesOf(doc *document.Node) (entries []string) {
 var (
 	// pathField matches a field that has paths, up to the next field. The group has its value.
 	pathField = regexp.MustCompile(`(?m)^(?:resources|bases|components):(.*(?:\n(?:[^\w\n].*|$))*)`)
-	// comment matches a comment of YAML.
-	comment = regexp.MustCompile(`(?m)(?:^|[ \t])#.*`)
+	// comment matches a comment of YAML, or Git's mark of a conflict.
+	comment = regexp.MustCompile(`(?m)(?:^#|[ \t]#|^[<=>]{7}).*`)
+	// outerPath matches a path that leaves the folder, in any field.
+	outerPath = regexp.MustCompile(`\.\./[\w./-]*`)
 	// word matches a text between the separators of YAML.
 	word = regexp.MustCompile(`[^\s"',\[\]]+`)
 )
 
 // entriesInText is like [entriesOf] for a kustomization that can't be parsed. Its own folder counts too.
 func entriesInText(text []byte) []string {
-	fields := pathField.FindAllSubmatch(comment.ReplaceAll(text, nil), -1)
-	if fields == nil || contains(text, linkKind) || contains(text, "chartHome") {
+	text = comment.ReplaceAll(text, nil)
+	fields := pathField.FindAllSubmatch(text, -1)
+	isInserted := fields == nil && contains(text, "$")
+	if isInserted || contains(text, linkKind) || contains(text, "chartHome") {
 		return []string{"$"}
 	}
 
-	entries := []string{wildcard}
+	entries := append(outerPath.FindAllString(string(text), -1), wildcard)
 	for _, field := range fields {
 		entries = append(entries, word.FindAllString(string(field[1]), -1)...)
 	}

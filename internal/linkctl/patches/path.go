@@ -94,8 +94,11 @@ func pathsOf(dir, entry string) []string {
 	return []string{path.Join(folder, wildcard)}
 }
 
-// documentName matches the end of the name of a file in YAML or JSON. The group has what follows in the name of a template.
-var documentName = regexp.MustCompile(`(?i)\.(?:ya?ml|json)((?:\.(?:example|sample|template|tmpl|tpl|tftpl|gotmpl|j2|jinja2?|erb|dist|bak|orig|in|envsubst))*)$`)
+// templateEndings is a pattern for what the name of a template adds to that of its result.
+const templateEndings = `(?:\.(?:example|sample|template|tmpl|tpl|tftpl|gotmpl|j2|jinja2?|erb|dist|in|envsubst))*`
+
+// documentName matches the end of the name of a file in YAML or JSON. The group has the endings of a template.
+var documentName = regexp.MustCompile(`(?i)\.(?:ya?ml|json)(` + templateEndings + `)$`)
 
 // renderedName returns the path of a file without endings such as .j2.
 func renderedName(file string) string {

@@ -28,6 +28,11 @@ type search struct {
 	// patchFiles and components have the results of [search.readPatch] and [search.patchedByComponent], by path.
 	patchFiles map[string]patch
 	components map[string]names
+	// templates has the path of each file by its [renderedName].
+	templates map[string]string
+	// deployments has the parsed ones by name, and all of them under wildcard. Edits has the patches of deployments.
+	deployments map[string]*deploymentGroup
+	edits       []edit
 	// gaps has an error for each file or folder that was not searched.
 	gaps []error
 }
@@ -38,6 +43,7 @@ func Find(repository fs.FS, skipped []string) (*Index, error) {
 	s := &search{
 		Index:      &Index{includers: map[string][]*includer{}, patched: names{}, symlinks: symlinks{}, patchersOfAll: map[string]string{}},
 		repository: repository, patchFiles: map[string]patch{}, components: map[string]names{},
+		templates: map[string]string{}, deployments: map[string]*deploymentGroup{},
 	}
 	files, err := s.list(skipped)
 	if err != nil {
@@ -50,6 +56,9 @@ func Find(repository fs.FS, skipped []string) (*Index, error) {
 	for _, file := range files {
 		s.addFile(file)
 	}
+	for _, e := range s.edits {
+		s.addEdit(e)
+	}
 
 	if len(s.gaps) > 1 {
 		return s.Index, fmt.Errorf("%w (and %d more)", s.gaps[0], len(s.gaps)-1)
@@ -57,7 +66,7 @@ func Find(repository fs.FS, skipped []string) (*Index, error) {
 	return s.Index, cmp.Or(s.gaps...)
 }
 
-// list returns the files that may have patches, and records the symbolic links.
+// list returns the files that may have patches, and records the symbolic links and templates.
 func (s *search) list(skipped []string) (files []string, err error) {
 	count := 0
 	err = fs.WalkDir(s.repository, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -76,6 +85,7 @@ func (s *search) list(skipped []string) (files []string, err error) {
 
 		if documentName.MatchString(entry.Name()) || hasKustomizationName(name) {
 			files = append(files, name)
+			s.templates[renderedName(name)] = name
 		}
 		return nil
 	})
@@ -97,11 +107,11 @@ func (s *search) addFile(file string) {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return
-	case err != nil && hasKustomizationName(file):
-		s.addUnread(file, wildcard)
-		return
 	case err != nil:
 		s.gaps = append(s.gaps, err)
+		if hasKustomizationName(file) {
+			s.addUnread(file, path.Join(path.Dir(file), wildcard))
+		}
 		return
 	}
 
@@ -111,7 +121,7 @@ func (s *search) addFile(file string) {
 			s.addUnread(file, wildcard)
 		}
 	}
-	if !hasKustomizationName(file) && !contains(text, "kustomize") {
+	if !hasKustomizationName(file) && !contains(text, "kustomize") && !contains(text, argoWord) {
 		return
 	}
 

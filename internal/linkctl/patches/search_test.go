@@ -11,19 +11,23 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/patches"
+	"github.com/clusterlink-go/clusterlink/internal/testutil"
 )
+
+func init() { testutil.Fix() }
 
 // lockedFS can't read any of its files.
 type lockedFS struct{ fstest.MapFS }
 
 func (lockedFS) ReadFile(string) ([]byte, error) { return nil, fs.ErrPermission }
 
-func TestLockedFileIsReportedOrCountsAsAPatch(t *testing.T) {
+func TestLockedFileIsReported(t *testing.T) {
 	for file, want := range map[string]struct {
 		patcher string
 		err     error
 	}{
-		"prod/kustomization.yaml": {patcher: "prod/kustomization.yaml"},
+		"base/kustomization.yaml": {"base/kustomization.yaml", fs.ErrPermission},
+		"prod/kustomization.yaml": {err: fs.ErrPermission},
 		"prod/flux.yaml":          {err: fs.ErrPermission},
 		"prod/key.pem":            {},
 	} {
@@ -88,6 +92,7 @@ func TestLinkIsPatchedIfAChainOfKustomizationsLeadsToIt(t *testing.T) {
 func FuzzNoFileHidesAPatch(f *testing.F) {
 	f.Add("resources:\n- {{ a }}\n{% if b %}\n- https://a/b/c//d?e\n{% endif %}\ncomponents: [., ../a]\n")
 	f.Add("metadata:\n  {{ a }}\napiVersion: kustomize.toolkit.fluxcd.io/v1\nspec: {path: a, patches: [{patch: 'a: b', target: {}}]}")
+	f.Add("patches: [{target: {}, patch: '[{path: /spec, value: {path: a, components: [b]}}]'}]\nsource: {repoURL: a, path: a}")
 	f.Add("helmCharts: [{name: /a}]\npatches: #@ a\nkustomize: <%= a %>\npath: [")
 	f.Fuzz(func(t *testing.T, text string) {
 		file := &fstest.MapFile{Data: []byte(text)}

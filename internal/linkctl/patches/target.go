@@ -2,6 +2,8 @@ package patches
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"maps"
 	"regexp"
 	"slices"
@@ -18,21 +20,26 @@ var patchFields = []string{"patches", "patchesStrategicMerge", "patchesJson6902"
 // patchedBy returns the links that a kustomization may change among those that it includes. Its paths begin at dir.
 func (s *search) patchedBy(file string, doc *document.Node, dir string) names {
 	patched := names{}
-	renames := doc.Get("namePrefix").String()+doc.Get("nameSuffix").String() != ""
-	if renames || len(doc.Get("transformers").Each()) > 0 || isComputed(doc) {
+	renames := get(doc, "namePrefix").String()+get(doc, "nameSuffix").String() != ""
+	if renames || len(get(doc, "transformers").Each()) > 0 || isComputed(doc) {
 		patched[wildcard] = true
 	}
 
 	for _, field := range patchFields {
-		for _, entry := range doc.Get(field).Each() {
+		for _, entry := range get(doc, field).Each() {
 			p := s.patchOf(entry, dir)
 			maps.Copy(patched, p.own)
 			if len(p.inserted) > 0 { // the deployment that gets them may be of any folder
 				s.add(&includer{file: file, patched: p.inserted}, wildcard)
 			}
+			for _, e := range p.edits {
+				e.file = file
+				e.target = cmp.Or(entry.Get("target"), e.target)
+				s.edits = append(s.edits, e)
+			}
 		}
 	}
-	for _, entry := range doc.Get("replacements").Each() {
+	for _, entry := range get(doc, "replacements").Each() {
 		if entry.Get("targets") == nil { // they are in another file
 			patched[wildcard] = true
 		}
@@ -40,7 +47,7 @@ func (s *search) patchedBy(file string, doc *document.Node, dir string) names {
 			patched.addTarget(target.Get("select", "kind"), target.Get("select", "name"))
 		}
 	}
-	for _, entry := range doc.Get("components").Each() {
+	for _, entry := range get(doc, "components").Each() {
 		maps.Copy(patched, s.patchedByComponent(s.symlinks.resolve(join(dir, entry.String()))))
 	}
 	return patched
@@ -85,6 +92,8 @@ type patch struct {
 	own names
 	// inserted are the targets of the patches that it adds to a deployment.
 	inserted names
+	// edits are its other changes of deployments.
+	edits []edit
 }
 
 func (s *search) patchOf(entry *document.Node, dir string) patch {
@@ -96,7 +105,8 @@ func (s *search) patchOf(entry *document.Node, dir string) patch {
 	p := patch{own: names{}}
 	p.own.addTarget(target.Get("kind"), target.Get("name"))
 	if kind := target.Get("kind").String(); slices.Contains(deploymentKinds, kind) || !literalName.MatchString(kind) {
-		p.inserted = s.readPatch(entry, dir).inserted
+		content := s.readPatch(entry, dir)
+		p.inserted, p.edits = content.inserted, content.edits
 	}
 	return p
 }
@@ -108,7 +118,7 @@ func (s *search) readPatch(entry *document.Node, dir string) patch {
 	}
 	name := cmp.Or(entry.Get("path"), entry)
 	if !name.Scalar() {
-		p := patch{names{}, names{}}
+		p := patch{own: names{}, inserted: names{}}
 		p.add(entry)
 		return p
 	}
@@ -118,6 +128,10 @@ func (s *search) readPatch(entry *document.Node, dir string) patch {
 		return p
 	}
 	text, err := s.read(file)
+	if template := s.templates[file]; errors.Is(err, fs.ErrNotExist) && template != "" {
+		text, err = s.read(template)
+		text = withoutExpressions(text)
+	}
 	if err != nil {
 		return patch{own: names{wildcard: true}}
 	}
@@ -126,7 +140,7 @@ func (s *search) readPatch(entry *document.Node, dir string) patch {
 }
 
 func parsePatch(text []byte) patch {
-	p, aliased := patch{names{}, names{}}, 0
+	p, aliased := patch{own: names{}, inserted: names{}}, 0
 	for _, part := range document.SplitYAML(text) {
 		switch doc, _, bad := document.ParseYAML(&aliased, part); {
 		case bad != nil:
@@ -142,8 +156,11 @@ func parsePatch(text []byte) patch {
 }
 
 // add adds the targets of a document of the patch.
-func (p patch) add(doc *document.Node) {
+func (p *patch) add(doc *document.Node) {
 	p.own.addTarget(doc.Get("kind"), doc.Get("metadata", "name"))
+	if e := editOf(doc); e.addsChanges || len(e.dirs) > 0 {
+		p.edits = append(p.edits, e)
+	}
 	for n := range doc.Within() {
 		switch text, target := n.Get("patch"), n.Get("target"); {
 		case !text.Scalar():

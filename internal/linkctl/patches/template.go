@@ -10,6 +10,9 @@ import (
 // expressionSigns are the characters with which an expression of a template can begin.
 const expressionSigns = "${<%[@#"
 
+// notParsed follows, in a message, the path of a file whose patches are unknown.
+const notParsed = " (which can't be parsed)"
+
 // source is a YAML document that may be a template.
 type source struct {
 	file string
@@ -34,15 +37,20 @@ var (
 	metadata = regexp.MustCompile(`(?m)^metadata:.*\n(?:(?:[^\w\n].*)?\n)*(\w)`)
 )
 
+// withoutExpressions returns the [source.text] of a template, and any other text unchanged.
+func withoutExpressions(text []byte) []byte {
+	if !slices.ContainsFunc([]string{"{{", "{%", "{#", "<%", "#@"}, func(start string) bool { return contains(text, start) }) {
+		return text
+	}
+	text = controlLine.ReplaceAll(text, nil)
+	text = expression.ReplaceAllLiteral(text, []byte("$"))
+	text = yttValue.ReplaceAll(text, []byte("${1}$$"))
+	return metadata.ReplaceAll(text, []byte("${1}"))
+}
+
 // parseTemplate parses one document of a file. Aliased is as for [document.ParseYAML].
 func parseTemplate(file string, text []byte, aliased *int) source {
-	if slices.ContainsFunc([]string{"{{", "{%", "{#", "<%", "#@"}, func(start string) bool { return contains(text, start) }) {
-		text = controlLine.ReplaceAll(text, nil)
-		text = expression.ReplaceAllLiteral(text, []byte("$"))
-		text = yttValue.ReplaceAll(text, []byte("${1}$$"))
-		text = metadata.ReplaceAll(text, []byte("${1}"))
-	}
-
+	text = withoutExpressions(text)
 	doc, repeated, bad := document.ParseYAML(aliased, document.YAMLPart{Text: text})
 	if bad != nil || len(repeated) > 0 || doc.Scalar() {
 		return source{file: file, text: text}

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -42,6 +44,9 @@ func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
 		"URL":                 {plain: "resources:\n- https://example.com/a/b/c//base?ref=${TAG}\n" + patchOfLink},
 		"URL of SSH":          {plain: "resources:\n- git@example.com:a/b.git/base\n" + patchOfLink},
 		"URL of a file":       {plain: "resources:\n- https://example.com/a/b/main/base/link.yaml\n" + patchOfLink},
+		"letter case":         {plain: "Resources: [../base]\nnameprefix: a-\n"},
+		"short name":          {"prod/dr-kustomization.j2": base + patchOfLink},
+		"malformed flow":      {plain: "{resources: [../base], patches: ["},
 		"way round":           {plain: "resources:\n- ../../checkout/base\n" + patchOfLink},
 	}, map[string]fileTexts{
 		"condition of another patch": {template: base + "{% if big %}\n" + patchOfKafka + "{% endif %}\n"},
@@ -50,6 +55,9 @@ func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
 		"malformed, of other files":  {plain: own + "patches: [\n"},
 		"URL of another folder":      {plain: "resources:\n- https://example.com/a/b/deploy/base\nnamePrefix: a-\n"},
 		"URL of another file":        {plain: "resources:\n- https://example.com/a/b/${TAG}/install.yaml\nnamePrefix: a-\n"},
+		"backup":                     {plain + ".orig": base + patchOfLink},
+		"conflict":                   {plain: own + "<<<<<<< HEAD\n- a.yaml\n=======\n- b.yaml\n>>>>>>> web\n"},
+		"template of a patch":        {template: "resources:\n- {{ f }}\npatches: [{path: p.yaml}]\n", "prod/p.yaml.j2": "kind: Kafka\nspec: {{ spec }}\n"},
 		"comments":                   {plain: "# nothing yet\n"},
 	})
 }
@@ -78,6 +86,33 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 		"schema":                    {"a.yaml": "---\nkind: CustomResourceDefinition\npath: {type: string}\nkustomize: {patches: {type: array}}\n"},
 		"deployment of other kinds": {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "Kafka", 1)},
 	})
+}
+
+func TestPlanBesideAPatchOfADeployment(t *testing.T) {
+	const argo = "spec: {source: {repoURL: a, path: base}}\n"
+	fluxOfWeb := strings.Replace(fluxOfBase, "base", "web", 1)
+	edit := func(deployment, name, patch string) fileTexts {
+		return fileTexts{
+			"prod/a.yaml":             "metadata: {name: apps}\n" + deployment,
+			"prod/kustomization.yaml": "resources: [a.yaml]\npatches: [{target: {name: " + name + "}, patch: '" + patch + "'}]\n",
+		}
+	}
+	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
+		"folder":        edit(fluxOfWeb+fluxPatch, "apps", "[{op: replace, path: /spec/path, value: ./base}]"),
+		"merged folder": edit(fluxOfWeb+fluxPatch, "a.*", "{kind: Kustomization, spec: {path: ./base}}"),
+		"prefix":        edit(fluxOfBase, "apps", "[{op: add, path: /spec/namePrefix, value: a-}]"),
+		"component":     edit(fluxOfBase, "apps", "[{op: add, path: /spec/components/-, value: ../dr}]"),
+		"Argo CD":       edit(argo, "apps", "[{op: add, path: /spec/source/kustomize, value: {nameSuffix: -a}}]"),
+	}, map[string]fileTexts{
+		"folder without patches": edit(fluxOfWeb, "apps", "[{op: replace, path: /spec/path, value: ./base}]"),
+		"other deployment":       edit(fluxOfBase, "web", "[{op: add, path: /spec/namePrefix, value: a-}]"),
+		"interval":               edit(fluxOfBase, "apps", "[{op: add, path: /spec/interval, value: 1m}]"),
+	})
+}
+
+func TestPatchIsFoundAroundASubmodule(t *testing.T) {
+	base := with(kustomizedLink(), fileTexts{".git/HEAD": "\n", ".gitmodules": "\n", "base/.git": "gitdir: ../.git/modules/base\n"})
+	wantStepsUnlessChanged(t, "base", base, map[string]fileTexts{"overlay": {"prod/kustomization.yaml": "resources: [../base]\n" + patchOfLink}}, nil)
 }
 
 // symlinkIn makes a symbolic link below the current directory, for which TOP stands in the target.
@@ -126,26 +161,52 @@ func TestPlanNamesAFileThatWasNotSearched(t *testing.T) {
 	}
 }
 
+func TestDefinitionFromAPipeIsFinished(t *testing.T) {
+	liveLink(t, fileTexts{"kustomization.yaml": "resources: [link.yaml]\n" + patchOfLink})
+	out, in, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = out.Close() })
+	_, err = in.WriteString(aclResource)
+	if err := errors.Join(err, in.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	name := fmt.Sprint("/dev/fd/", out.Fd())
+	if _, err := os.Stat(name); err != nil {
+		t.Skipf("a pipe has no path: %v", err)
+	}
+	symlinkIn(t, "link.yaml", name)
+	wantSteps(t, "link.yaml")
+}
+
 func moduleWithInput() fileTexts {
 	return fileTexts{"tf/main.tf": "variable \"c\" {}\n" + moduleWith("var.c"), "tf/terraform.tfvars": "c = " + aclMap + "\n"}
 }
 
-func TestFileOfVariablesIsFoundFromAnyFolder(t *testing.T) {
-	for name, c := range map[string]struct{ from, to string }{
-		"from the module":    {"tf", "."},
-		"from the variables": {"env", "../tf"},
-		"from outside":       {t.TempDir(), "TOP/tf/main.tf"},
+func TestChangingFileIsFoundFromAnyFolder(t *testing.T) {
+	for name, c := range map[string]struct{ from, to, cause string }{
+		"from the module":      {"tf", ".", "env/prod.tfvars"},
+		"from the variables":   {"env", "../tf", "env/prod.tfvars"},
+		"from outside":         {t.TempDir(), "TOP/tf/main.tf", "env/prod.tfvars"},
+		"linked module":        {".", "a/b/current", "env/prod.tfvars"},
+		"in a linked module":   {"TOP/a/b/current", ".", "env/prod.tfvars"},
+		"from a linked folder": {"TOP/a/b/current", "../base", "env/kustomization.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			repository(t, with(moduleWithInput(), fileTexts{"env/prod.tfvars": "c = {}\n", ".git/HEAD": "\n"}))
+			repository(t, with(with(moduleWithInput(), kustomizedLink()), fileTexts{
+				"env/prod.tfvars": "c = {}\n", "env/kustomization.yaml": "resources: [../base]\n" + patchOfLink, ".git/HEAD": "\n", "a/b/README": "\n",
+			}))
+			symlinkIn(t, "a/b/current", "../../tf")
 			top, err := filepath.Abs(".")
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Chdir(c.from)
+			t.Chdir(strings.Replace(c.from, "TOP", top, 1))
 
 			code, out, notes := callWith(listedLink, "plan", "--to", strings.Replace(c.to, "TOP", top, 1), "--cluster", "lkc-west01", "-")
-			if code != exitInvalid || !strings.Contains(notes, "env/prod.tfvars may change") {
+			if code != exitInvalid || !strings.Contains(notes, c.cause+" may change") {
 				t.Errorf("plan exits with %d, want 1 and the file:\n%s%s", code, out, notes)
 			}
 		})

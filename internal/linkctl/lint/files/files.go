@@ -43,12 +43,13 @@ func Find(name string, exclude []*regexp.Regexp) []File {
 	}
 	var list []File
 	rules := map[string]gitIgnores{filepath.Clean(name): ignoresAbove(name).with(name)}
-	_ = filepath.WalkDir(name, func(file string, entry fs.DirEntry, err error) error {
+	root := name + string(filepath.Separator) // the separator makes WalkDir follow a symbolic link
+	_ = filepath.WalkDir(root, func(file string, entry fs.DirEntry, err error) error {
 		if err != nil {
-			list = append(list, File{Name: file, Dir: name, Err: Reason(err)})
+			list = append(list, File{Name: strings.TrimSuffix(file, string(filepath.Separator)), Dir: name, Err: Reason(err)})
 			return nil
 		}
-		if file == name {
+		if file == root {
 			return nil
 		}
 		rel, _ := filepath.Rel(name, file) // file is below name
