@@ -2,6 +2,7 @@ package reader
 
 import (
 	"cmp"
+	"errors"
 	"io/fs"
 	"maps"
 	"path"
@@ -124,7 +125,7 @@ func (w *workspace) variableFiles(dir string, followsLinks bool) (names []string
 
 	for _, e := range entries {
 		name := path.Join(dir, e.Name())
-		isLinked := followsLinks && e.Type() == fs.ModeSymlink && w.isFolder(name)
+		isLinked := followsLinks && e.Type() == fs.ModeSymlink && w.leadsToFolder(name)
 		switch {
 		case !e.IsDir() && !isLinked:
 			if path.Ext(strings.TrimSuffix(name, ".json")) == ".tfvars" && !sampleName.MatchString(e.Name()) {
@@ -137,10 +138,17 @@ func (w *workspace) variableFiles(dir string, followsLinks bool) (names []string
 	return names
 }
 
-// isFolder reports whether a path leads to a folder within the workspace.
-func (w *workspace) isFolder(name string) bool {
+// leadsToFolder reports whether a symbolic link leads to a folder. A link that can't be followed, such as an absolute one,
+// counts as unlisted, unless it seems to be a file or a program.
+func (w *workspace) leadsToFolder(name string) bool {
 	info, err := fs.Stat(w.folder, name)
-	return err == nil && info.IsDir()
+	if err == nil {
+		return info.IsDir()
+	}
+	if !errors.Is(err, fs.ErrNotExist) && path.Ext(name) == "" && path.Base(path.Dir(name)) != "bin" {
+		w.unlisted = cmp.Or(w.unlisted, name)
+	}
+	return false
 }
 
 // sharedVariableFiles returns the files of variables that a folder has for the modules in it, unless it is a module itself.

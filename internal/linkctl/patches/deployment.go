@@ -70,7 +70,11 @@ func (s *search) addDeployment(src source, dir string, kustomization *document.N
 	patched, paths := s.patchedBy(src.file, kustomization, path.Join(".", dir)), s.deployedPaths(dir)
 	s.add(&includer{file: src.file, patched: patched}, paths...)
 
-	for _, name := range []string{wildcard, src.doc.Get("metadata", "name").String()} {
+	own := src.doc.Get("metadata", "name").String()
+	if strings.ContainsAny(own, expressionSigns) {
+		own = ""
+	}
+	for _, name := range []string{wildcard, own} {
 		group := s.deploymentsNamed(name)
 		maps.Copy(group.patched, patched)
 		group.paths = append(group.paths, paths...)

@@ -78,8 +78,8 @@ func (s *search) addEdit(e edit) {
 	if !literalName.MatchString(name) {
 		name = wildcard
 	}
-	for _, group := range []*deploymentGroup{s.deploymentsNamed(name), s.deploymentsNamed("")} { // a template shows no name
-		s.add(&includer{file: e.file, patched: group.patched}, paths...)
+	for _, group := range []*deploymentGroup{s.deploymentsNamed(name), s.deploymentsNamed("")} { // an unknown name may be any
+		s.addPaths(&includer{file: e.file, patched: group.patched}, paths...)
 		if e.addsChanges {
 			s.addUnread(e.file, group.paths...)
 			group.paths = nil // later edits can't add to that

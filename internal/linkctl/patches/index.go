@@ -97,6 +97,11 @@ func (x *Index) add(in *includer, paths ...string) {
 	for name := range in.patched {
 		x.patched[name] = true
 	}
+	x.addPaths(in, paths...)
+}
+
+// addPaths is like [Index.add] for an includer whose patched links are recorded already.
+func (x *Index) addPaths(in *includer, paths ...string) {
 	for _, name := range paths {
 		for _, place := range placesOf(x.symlinks.resolve(name)) {
 			x.includers[place] = append(x.includers[place], in)

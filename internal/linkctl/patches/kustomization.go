@@ -19,17 +19,18 @@ var (
 	// kustomizationName also matches the names of templates and variants, which a script copies into place.
 	kustomizationName = regexp.MustCompile(`^(?:.*[._-])?[Kk]ustomization(?:(?:[._-].*)?\.ya?ml)?` + templateEndings + `$`)
 	// apiGroup matches the apiVersion of a document, up to the slash.
-	apiGroup = regexp.MustCompile(`(?m)^apiVersion:[ \t]*["']?([\w.-]+)`)
+	apiGroup = regexp.MustCompile(`(?m)^apiVersion:[ \t]*["']?([\w.-]+)/`)
 )
 
 func hasKustomizationName(file string) bool { return kustomizationName.MatchString(path.Base(file)) }
 
-// isKustomization reports whether a document of a file is for Kustomize itself, and not for example a resource of Flux.
-func isKustomization(file string, text []byte) bool {
+// isKustomization reports whether a text is for Kustomize itself, and not for example a resource of Flux. If the text has no
+// API group, it returns otherwise.
+func isKustomization(text []byte, otherwise bool) bool {
 	if m := apiGroup.FindSubmatch(text); m != nil {
-		return string(m[1]) == "kustomize.config.k8s.io"
+		return contains(m[1], "kustomize") && !contains(m[1], "fluxcd")
 	}
-	return hasKustomizationName(file)
+	return otherwise
 }
 
 // kustomizationIn returns the path of a folder's kustomization, "" if it has none.
@@ -55,8 +56,11 @@ func (s *search) addKustomization(src source) {
 	var paths []string
 	isInPlace := slices.Contains(KustomizationNames(), path.Base(src.file))
 	for _, entry := range entries {
-		if !isInPlace && strings.HasPrefix(entry, "../") && !s.exists(join(dir, entry)) { // it is rendered to another folder
-			entry = "$"
+		if name := join(dir, entry); !isInPlace && s.templates[name] == "" && !s.exists(name) {
+			paths = append(paths, path.Join(dir, wildcard)) // any template beside it may be rendered to that name
+			if strings.HasPrefix(entry, "../") {            // the kustomization is rendered to another folder
+				paths = append(paths, wildcard)
+			}
 		}
 		paths = append(paths, pathsOf(dir, entry)...)
 	}

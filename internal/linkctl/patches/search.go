@@ -125,10 +125,10 @@ func (s *search) addFile(file string) {
 		return
 	}
 
-	aliased := 0
+	aliased, isForKustomize := 0, isKustomization(text, hasKustomizationName(file))
 	for _, part := range document.SplitYAML(text) {
 		switch {
-		case isKustomization(file, part.Text):
+		case isKustomization(part.Text, isForKustomize):
 			s.addKustomization(parseTemplate(file, part.Text, &aliased))
 		case mayBeDeployment(part.Text):
 			s.addDeployments(parseTemplate(file, part.Text, &aliased))

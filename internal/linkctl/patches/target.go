@@ -48,12 +48,15 @@ func (s *search) patchedBy(file string, doc *document.Node, dir string) names {
 		}
 	}
 	for _, entry := range get(doc, "components").Each() {
+		if isComputed(entry) {
+			patched[wildcard] = true
+		}
 		maps.Copy(patched, s.patchedByComponent(s.symlinks.resolve(join(dir, entry.String()))))
 	}
 	return patched
 }
 
-// isComputed reports whether a template decides which fields a kustomization has.
+// isComputed reports whether a template decides a value, or which fields it has.
 func isComputed(doc *document.Node) bool {
 	if doc == nil {
 		return false
@@ -94,6 +97,8 @@ type patch struct {
 	inserted names
 	// edits are its other changes of deployments.
 	edits []edit
+	// isUnread is set if its content is missing or malformed.
+	isUnread bool
 }
 
 func (s *search) patchOf(entry *document.Node, dir string) patch {
@@ -107,6 +112,9 @@ func (s *search) patchOf(entry *document.Node, dir string) patch {
 	if kind := target.Get("kind").String(); slices.Contains(deploymentKinds, kind) || !literalName.MatchString(kind) {
 		content := s.readPatch(entry, dir)
 		p.inserted, p.edits = content.inserted, content.edits
+		if content.isUnread && slices.Contains(deploymentKinds, kind) {
+			p.edits = append([]edit{{addsChanges: true}}, p.edits...)
+		}
 	}
 	return p
 }
@@ -123,6 +131,10 @@ func (s *search) readPatch(entry *document.Node, dir string) patch {
 		return p
 	}
 
+	if strings.Contains(name.Text, "\n") {
+		return parsePatch([]byte(name.Text))
+	}
+
 	file := join(dir, name.Text)
 	if p, isRead := s.patchFiles[file]; isRead {
 		return p
@@ -133,7 +145,7 @@ func (s *search) readPatch(entry *document.Node, dir string) patch {
 		text = withoutExpressions(text)
 	}
 	if err != nil {
-		return patch{own: names{wildcard: true}}
+		return patch{own: names{wildcard: true}, isUnread: true}
 	}
 	s.patchFiles[file] = parsePatch(text)
 	return s.patchFiles[file]
@@ -144,7 +156,7 @@ func parsePatch(text []byte) patch {
 	for _, part := range document.SplitYAML(text) {
 		switch doc, _, bad := document.ParseYAML(&aliased, part); {
 		case bad != nil:
-			p.own[wildcard] = true
+			p.own[wildcard], p.isUnread = true, true
 			if contains(part.Text, "target:") && contains(part.Text, linkKind) {
 				p.inserted[wildcard] = true
 			}

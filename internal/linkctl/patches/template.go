@@ -3,6 +3,8 @@ package patches
 import (
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 )
@@ -20,7 +22,7 @@ type source struct {
 	text []byte
 	// doc is nil if the text is empty or not parsed.
 	doc *document.Node
-	// isParsed is false if the text is malformed or too long, or if its branches repeat a key.
+	// isParsed is false if the text is malformed or too long, if its branches repeat a key, or if it inserts top-level fields.
 	isParsed bool
 }
 
@@ -33,8 +35,12 @@ var (
 	expression = regexp.MustCompile(`\{\{(?:[^{}\n]|\{\{[^{}\n]*\}\}|"\{\{"|"\}\}")*\}\}|\{%[^%\n]*%\}|<%[^%\n]*%>`)
 	// yttValue matches a value that ytt computes, with the colon or the dash before it.
 	yttValue = regexp.MustCompile(`([:-][ \t]+)#@ .*`)
-	// metadata matches that field and the first letter of the next one. Templates often insert labels there.
-	metadata = regexp.MustCompile(`(?m)^metadata:.*\n(?:(?:[^\w\n].*)?\n)*(\w)`)
+	// indentedLines matches a line at which Helm inserts lines. The group has their least indentation.
+	indentedLines = regexp.MustCompile(`(?m)^[ \t]*\{\{[^{}\n]*\bn?indent (\d\d?)\b[^{}\n]*\}\}[ \t\r]*$`)
+	// metadata matches that field, in which templates often insert labels.
+	metadata = regexp.MustCompile(`(?m)^metadata:.*\n(?:(?:[ \t\r#].*)?\n)*`)
+	// insertedLine matches what remains of an expression that inserts lines.
+	insertedLine = regexp.MustCompile(`(?m)^[ \t]+\$.*`)
 )
 
 // withoutExpressions returns the [source.text] of a template, and any other text unchanged.
@@ -43,16 +49,20 @@ func withoutExpressions(text []byte) []byte {
 		return text
 	}
 	text = controlLine.ReplaceAll(text, nil)
+	text = indentedLines.ReplaceAllFunc(text, func(line []byte) []byte {
+		width, _ := strconv.Atoi(string(indentedLines.FindSubmatch(line)[1])) // can't fail for two digits
+		return []byte(strings.Repeat(" ", width) + "$: $")
+	})
 	text = expression.ReplaceAllLiteral(text, []byte("$"))
 	text = yttValue.ReplaceAll(text, []byte("${1}$$"))
-	return metadata.ReplaceAll(text, []byte("${1}"))
+	return metadata.ReplaceAllFunc(text, func(field []byte) []byte { return insertedLine.ReplaceAll(field, nil) })
 }
 
 // parseTemplate parses one document of a file. Aliased is as for [document.ParseYAML].
 func parseTemplate(file string, text []byte, aliased *int) source {
 	text = withoutExpressions(text)
 	doc, repeated, bad := document.ParseYAML(aliased, document.YAMLPart{Text: text})
-	if bad != nil || len(repeated) > 0 || doc.Scalar() {
+	if bad != nil || len(repeated) > 0 || doc.Scalar() || isComputed(doc) {
 		return source{file: file, text: text}
 	}
 	return source{file: file, text: text, doc: doc, isParsed: true}

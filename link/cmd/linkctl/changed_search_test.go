@@ -47,6 +47,10 @@ func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
 		"letter case":         {plain: "Resources: [../base]\nnameprefix: a-\n"},
 		"short name":          {"prod/dr-kustomization.j2": base + patchOfLink},
 		"malformed flow":      {plain: "{resources: [../base], patches: ["},
+		"after the metadata":  {template: "metadata:\n  name: a\n{% include 'patches.j2' %}\n" + base},
+		"after a text":        {template: base + "patches:\n- target: {kind: Kafka}\n  patch: |\n    a\n    {{- include \"p\" . | nindent 0 }}\n"},
+		"rendered name":       {"base/kustomization.yaml.j2": "resources: [link-dr.yaml]\n" + patchOfLink},
+		"no API group":        {plain: "apiVersion: v1beta1\n" + base + patchOfLink},
 		"way round":           {plain: "resources:\n- ../../checkout/base\n" + patchOfLink},
 	}, map[string]fileTexts{
 		"condition of another patch": {template: base + "{% if big %}\n" + patchOfKafka + "{% endif %}\n"},
@@ -67,24 +71,28 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 	const ofFlux = "patches:\n- target: {kind: Kustomization}\n  patch: |\n    spec: {patches: [{patch: x, target: {kind: KIND}}]}\n"
 	padding := strings.Repeat("#"+strings.Repeat("x", 1022)+"\n", 1100)
 	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
-		"long file":          {"a.yaml": padding + "---\n" + fluxOfBase + fluxPatch},
-		"long document":      {"a.yaml": fluxOfBase + padding[:1<<18] + fluxPatch},
-		"UTF-16":             {"a.yaml": "\xff\xfe" + strings.Join(strings.Split(fluxOfBase+fluxPatch, ""), "\x00") + "\x00"},
-		"malformed":          {"a.yaml": fluxOfBase + "  patches: [\n"},
-		"malformed, no path": {"a.yaml": "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec:\n  patches: [{path: /spec\n"},
-		"inserted fields":    {"a.yaml": fluxOfBase + "  {{- toYaml .Values.more | nindent 2 }}\n"},
-		"inserted in Argo":   {"a.yaml": argo + "      {{- toYaml .Values.more | nindent 6 }}\n"},
-		"path in branches":   {"a.yaml": fluxOfBase + "  {{ else }}\n  path: ./web\n" + fluxPatch},
-		"JSON":               {"a.json": `{"spec": {"source": {"path": "base", "kustomize": {"namePrefix": "a-"}}}}`},
-		"templatePatch":      {"a.yaml": "spec:\n  template: {spec: {source: {path: base}}}\n  templatePatch: 'spec: {source: {kustomize: {namePrefix: a-}}}'\n"},
-		"patched deployment": {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "ClusterLink", 1)},
-		"long overlay":       {"base/a.yaml": padding + "#@overlay/match by=overlay.all\n---\nspec: {}\n"},
+		"long file":           {"a.yaml": padding + "---\n" + fluxOfBase + fluxPatch},
+		"long document":       {"a.yaml": fluxOfBase + padding[:1<<18] + fluxPatch},
+		"UTF-16":              {"a.yaml": "\xff\xfe" + strings.Join(strings.Split(fluxOfBase+fluxPatch, ""), "\x00") + "\x00"},
+		"malformed":           {"a.yaml": fluxOfBase + "  patches: [\n"},
+		"malformed, no path":  {"a.yaml": "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec:\n  patches: [{path: /spec\n"},
+		"inserted fields":     {"a.yaml": fluxOfBase + "  {{- toYaml .Values.more | nindent 2 }}\n"},
+		"inserted in Argo":    {"a.yaml": argo + "      {{- toYaml .Values.more | nindent 6 }}\n"},
+		"path in branches":    {"a.yaml": fluxOfBase + "  {{ else }}\n  path: ./web\n" + fluxPatch},
+		"JSON":                {"a.json": `{"spec": {"source": {"path": "base", "kustomize": {"namePrefix": "a-"}}}}`},
+		"templatePatch":       {"a.yaml": "spec:\n  template: {spec: {source: {path: base}}}\n  templatePatch: 'spec: {source: {kustomize: {namePrefix: a-}}}'\n"},
+		"patched deployment":  {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "ClusterLink", 1)},
+		"inserted components": {"a.yaml": fluxOfBase + "  components:\n  {{- toYaml .c | nindent 4 }}\n"},
+		"inserted patches":    {"a.yaml": fluxOfBase + "  patches:\n  {{- toYaml .p | nindent 4 }}\n"},
+		"long overlay":        {"base/a.yaml": padding + "#@overlay/match by=overlay.all\n---\nspec: {}\n"},
 	}, map[string]fileTexts{
-		"long file without patches": {"a.yaml": padding + "---\n" + fluxOfBase},
-		"inserted labels":           {"a.yaml": "metadata:\n  name: a\n{{ include \"labels\" . | indent 2 }}\n" + fluxOfBase},
-		"malformed, other folder":   {"a.yaml": strings.Replace(fluxOfBase, "base", "web", 1) + "  patches: [\n"},
-		"schema":                    {"a.yaml": "---\nkind: CustomResourceDefinition\npath: {type: string}\nkustomize: {patches: {type: array}}\n"},
-		"deployment of other kinds": {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "Kafka", 1)},
+		"long file without patches":  {"a.yaml": padding + "---\n" + fluxOfBase},
+		"inserted labels":            {"a.yaml": "metadata:\n  name: a\n{{ include \"labels\" . | indent 2 }}\n" + fluxOfBase},
+		"malformed, other folder":    {"a.yaml": strings.Replace(fluxOfBase, "base", "web", 1) + "  patches: [\n"},
+		"inserted in another field":  {"a.yaml": fluxOfBase + "  dependsOn:\n  {{- toYaml .d | nindent 4 }}\n"},
+		"named like a kustomization": {"chart/kustomization.yaml": "{{- include \"validate\" . }}\n---\n" + fluxOfBase},
+		"schema":                     {"a.yaml": "---\nkind: CustomResourceDefinition\npath: {type: string}\nkustomize: {patches: {type: array}}\n"},
+		"deployment of other kinds":  {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "Kafka", 1)},
 	})
 }
 
@@ -102,10 +110,12 @@ func TestPlanBesideAPatchOfADeployment(t *testing.T) {
 		"merged folder": edit(fluxOfWeb+fluxPatch, "a.*", "{kind: Kustomization, spec: {path: ./base}}"),
 		"prefix":        edit(fluxOfBase, "apps", "[{op: add, path: /spec/namePrefix, value: a-}]"),
 		"component":     edit(fluxOfBase, "apps", "[{op: add, path: /spec/components/-, value: ../dr}]"),
+		"missing patch": {"prod/a.yaml": fluxOfBase, "prod/kustomization.yaml": "patches: [{path: p.yaml, target: {kind: Kustomization}}]"},
+		"text to merge": {"prod/a.yaml": fluxOfBase, "prod/kustomization.yaml": "patchesStrategicMerge:\n- |\n  kind: Kustomization\n  spec: {namePrefix: a-}\n"},
 		"Argo CD":       edit(argo, "apps", "[{op: add, path: /spec/source/kustomize, value: {nameSuffix: -a}}]"),
 	}, map[string]fileTexts{
 		"folder without patches": edit(fluxOfWeb, "apps", "[{op: replace, path: /spec/path, value: ./base}]"),
-		"other deployment":       edit(fluxOfBase, "web", "[{op: add, path: /spec/namePrefix, value: a-}]"),
+		"other deployment":       edit(fluxOfBase+"  interval: {{ i }}\n", "web", "[{op: add, path: /spec/namePrefix, value: a-}]"),
 		"interval":               edit(fluxOfBase, "apps", "[{op: add, path: /spec/interval, value: 1m}]"),
 	})
 }
@@ -217,6 +227,10 @@ func TestFileOfVariablesIsFoundBehindASymbolicLink(t *testing.T) {
 	liveLink(t, with(moduleWithInput(), fileTexts{"net/main.tf": "variable \"c\" {}\n", "net/env/prod.tfvars": "c = {}\n"}))
 	symlinkIn(t, "tf/circle", "..")
 	wantSteps(t, "tf")
+	symlinkIn(t, "tf/absolute", "TOP/net/env")
+	if _, _, notes := planOf("tf"); !strings.Contains(notes, "tf/absolute can't be listed") {
+		t.Errorf("want a warning about the absolute link:\n%s", notes)
+	}
 	symlinkIn(t, "tf/env", "../net/env")
 	wantNoSteps(t, "tf")
 }
