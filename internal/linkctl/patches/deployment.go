@@ -44,6 +44,8 @@ func (s *search) addDeployments(src source) {
 		return
 	}
 
+	all := s.deploymentsNamed(wildcard)
+	pathsBefore := len(all.paths)
 	if isArgoSource(src.file) {
 		s.addDeployment(src, path.Dir(src.file), src.doc.Get("kustomize"))
 	}
@@ -60,6 +62,29 @@ func (s *search) addDeployments(src source) {
 		case n.Scalar() && deploymentVersion.MatchString(n.Text) && strings.Contains(n.Text, linkKind): // a resource as a text
 			s.addUnreadDeployment(source{file: src.file, text: []byte(n.Text)})
 		}
+	}
+
+	if len(all.paths) == pathsBefore {
+		s.addLooseTargets(src)
+	}
+}
+
+func mayTargetLinks(text []byte) bool { return contains(text, linkKind) && contains(text, "target") }
+
+// addLooseTargets adds the patches of links in a document that shows no folder, such as the values of a chart.
+func (s *search) addLooseTargets(src source) {
+	if src.doc.Get("apiVersion").String() == "builtin" { // a transformer counts through its kustomization
+		return
+	}
+
+	patched := names{}
+	for n := range src.doc.Within() {
+		if kind := n.Get("target", "kind"); kind.String() == linkKind {
+			patched.addTarget(kind, n.Get("target", "name"))
+		}
+	}
+	if len(patched) > 0 {
+		s.add(&includer{file: src.file, patched: patched}, wildcard)
 	}
 }
 

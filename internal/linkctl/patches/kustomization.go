@@ -22,7 +22,10 @@ var (
 	apiGroup = regexp.MustCompile(`(?m)^apiVersion:[ \t]*["']?([\w.-]+)/`)
 )
 
-func hasKustomizationName(file string) bool { return kustomizationName.MatchString(path.Base(file)) }
+func hasKustomizationName(file string) bool {
+	name := path.Base(file)
+	return name == "Kustomization" || path.Ext(name) != "" && kustomizationName.MatchString(name)
+}
 
 // isKustomization reports whether a text is for Kustomize itself, and not for example a resource of Flux. If the text has no
 // API group, it returns otherwise.

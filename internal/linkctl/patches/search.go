@@ -121,7 +121,7 @@ func (s *search) addFile(file string) {
 			s.addUnread(file, wildcard)
 		}
 	}
-	if !hasKustomizationName(file) && !contains(text, "kustomize") && !contains(text, argoWord) {
+	if !hasKustomizationName(file) && !contains(text, "kustomize") && !contains(text, argoWord) && !mayTargetLinks(text) {
 		return
 	}
 
@@ -130,7 +130,7 @@ func (s *search) addFile(file string) {
 		switch {
 		case isKustomization(part.Text, isForKustomize):
 			s.addKustomization(parseTemplate(file, part.Text, &aliased))
-		case mayBeDeployment(part.Text):
+		case mayBeDeployment(part.Text) || mayTargetLinks(part.Text):
 			s.addDeployments(parseTemplate(file, part.Text, &aliased))
 		}
 	}

@@ -62,6 +62,7 @@ func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
 		"backup":                     {plain + ".orig": base + patchOfLink},
 		"conflict":                   {plain: own + "<<<<<<< HEAD\n- a.yaml\n=======\n- b.yaml\n>>>>>>> web\n"},
 		"template of a patch":        {template: "resources:\n- {{ f }}\npatches: [{path: p.yaml}]\n", "prod/p.yaml.j2": "kind: Kafka\nspec: {{ spec }}\n"},
+		"script":                     {"bin/build-kustomization": "#!/bin/sh\nkustomize build $1\n"},
 		"comments":                   {plain: "# nothing yet\n"},
 	})
 }
@@ -84,6 +85,7 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 		"patched deployment":  {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "ClusterLink", 1)},
 		"inserted components": {"a.yaml": fluxOfBase + "  components:\n  {{- toYaml .c | nindent 4 }}\n"},
 		"inserted patches":    {"a.yaml": fluxOfBase + "  patches:\n  {{- toYaml .p | nindent 4 }}\n"},
+		"values of a chart":   {"values.yaml": "extra: {patches: [{target: {kind: ClusterLink}}]}\n"},
 		"long overlay":        {"base/a.yaml": padding + "#@overlay/match by=overlay.all\n---\nspec: {}\n"},
 	}, map[string]fileTexts{
 		"long file without patches":  {"a.yaml": padding + "---\n" + fluxOfBase},
@@ -91,6 +93,8 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 		"malformed, other folder":    {"a.yaml": strings.Replace(fluxOfBase, "base", "web", 1) + "  patches: [\n"},
 		"inserted in another field":  {"a.yaml": fluxOfBase + "  dependsOn:\n  {{- toYaml .d | nindent 4 }}\n"},
 		"named like a kustomization": {"chart/kustomization.yaml": "{{- include \"validate\" . }}\n---\n" + fluxOfBase},
+		"values for another link":    {"values.yaml": "extra: {patches: [{target: {kind: ClusterLink, name: other}}]}\n"},
+		"links of another folder":    {"a.yaml": strings.Replace(fluxOfBase, "base", "web", 1) + "  patches: [{target: {kind: ClusterLink}}]\n"},
 		"schema":                     {"a.yaml": "---\nkind: CustomResourceDefinition\npath: {type: string}\nkustomize: {patches: {type: array}}\n"},
 		"deployment of other kinds":  {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "Kafka", 1)},
 	})
