@@ -27,6 +27,8 @@ var (
 	changingField = regexp.MustCompile(`(?m)\b(?:patches\w*|namePrefix|nameSuffix|components)"?:|(?:^|\bkustomize:|\bspec:)[ \t]*\$`)
 	// folderField matches a field that names the folder of a deployment. The path of a JSON patch begins with a slash.
 	folderField = regexp.MustCompile(`\b(?:path|chart)"?:[ \t]*["']?([^\s"',{}/][^\s"',}]*)`)
+	// linkTarget matches the target of a patch, up to its kind, if that is ClusterLink.
+	linkTarget = regexp.MustCompile(`\btarget"?:[\s{]*(?:"?\w+"?:[^,}\n]*[,\s]+){0,6}"?kind"?:[ \t]*["']?` + linkKind)
 	// deploymentVersion matches the apiVersion of a deployment.
 	deploymentVersion = regexp.MustCompile(`apiVersion"?:[ \t]*["']?(?:argoproj\.io|(?:helm|kustomize)\.toolkit\.fluxcd\.io)/`)
 )
@@ -107,8 +109,13 @@ func (s *search) addDeployment(src source, dir string, kustomization *document.N
 }
 
 // addUnreadDeployment records that a document which was not parsed may change all links in the folders that it names.
+// If a patch in it has links as its target, it counts for every folder.
 func (s *search) addUnreadDeployment(src source) {
 	text := comment.ReplaceAll(src.text, nil)
+	if linkTarget.Match(text) {
+		s.addUnread(src.file+notParsed, wildcard)
+		return
+	}
 	if !contains(text, "kustomize") || !changingField.Match(text) {
 		return
 	}

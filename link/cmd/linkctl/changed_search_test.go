@@ -86,6 +86,7 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 		"inserted components": {"a.yaml": fluxOfBase + "  components:\n  {{- toYaml .c | nindent 4 }}\n"},
 		"inserted patches":    {"a.yaml": fluxOfBase + "  patches:\n  {{- toYaml .p | nindent 4 }}\n"},
 		"values of a chart":   {"values.yaml": "extra: {patches: [{target: {kind: ClusterLink}}]}\n"},
+		"malformed values":    {"values.yaml": "patches:\n- target:\n    name: dr\n    kind: ClusterLink\nmore: [\n"},
 		"long overlay":        {"base/a.yaml": padding + "#@overlay/match by=overlay.all\n---\nspec: {}\n"},
 	}, map[string]fileTexts{
 		"long file without patches":  {"a.yaml": padding + "---\n" + fluxOfBase},
@@ -95,6 +96,7 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 		"named like a kustomization": {"chart/kustomization.yaml": "{{- include \"validate\" . }}\n---\n" + fluxOfBase},
 		"values for another link":    {"values.yaml": "extra: {patches: [{target: {kind: ClusterLink, name: other}}]}\n"},
 		"links of another folder":    {"a.yaml": strings.Replace(fluxOfBase, "base", "web", 1) + "  patches: [{target: {kind: ClusterLink}}]\n"},
+		"malformed, other target":    {"values.yaml": "patches: [{target: {kind: Kafka}}]\nwatch: [ClusterLink\n"},
 		"schema":                     {"a.yaml": "---\nkind: CustomResourceDefinition\npath: {type: string}\nkustomize: {patches: {type: array}}\n"},
 		"deployment of other kinds":  {"prod/kustomization.yaml": strings.Replace(ofFlux, "KIND", "Kafka", 1)},
 	})
