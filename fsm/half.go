@@ -30,6 +30,7 @@ type Half struct {
 //
 // The zero Topic is invalid. A topic that no link has used yet has only a Name and a status: [Regular] if it exists, and
 // [Absent] if not. No event creates an ordinary topic: change its status from Absent to Regular, and raise its Revision.
+// Worker.CreateTopic of package fsm/work does that, and first deletes the log that a deleted topic may have left.
 type Topic struct {
 	_ struct{}
 

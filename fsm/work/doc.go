@@ -5,10 +5,13 @@
 // decides what to call, and what to store. Each of the two clusters runs one:
 //
 //	worker := work.New(db, brokers, peer)
+//	worker.SetDeleteLog(brokers.DeleteLog)
 //
 //	// In the handlers of your API:
 //	topic, err := worker.CreateMirror(ctx, "dr", "orders")
 //	topic, err = worker.Request(ctx, "dr", "orders", link.ReverseAndStart)
+//	topic, err = worker.CreateTopic(ctx, "invoices") // then create its log
+//	err = worker.DeleteTopic(ctx, "invoices")
 //
 //	// In the handlers that the other cluster's Peer calls:
 //	view, err := worker.View(ctx, "dr", "orders", readable, mirroredThis)
@@ -23,6 +26,9 @@
 //   - Probe the other cluster of each link regularly, and pass [fsm.EventProbeOK] or [fsm.EventProbeFailed] to FireLink.
 //     Otherwise no failover can withdraw a restore whose other cluster is dead.
 //   - In each round of your loop, query your database for the topics whose Link is set, and call [Worker.Work] for each.
+//
+// The three interfaces state their contracts in numbered clauses, and package fsm/work/worktest checks your
+// implementations against them.
 //
 // [Using the state machines] shows a whole control plane, and lists the checks that only package store/host makes.
 //

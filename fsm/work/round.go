@@ -25,6 +25,12 @@ var (
 	errMorePartitions = errors.New("a partition of the topic has no stop offset on the other cluster")
 )
 
+// What a round reports when it has stored a loss.
+var (
+	errLossProved    = errors.New("the source topic has removed records before they were copied")
+	errLossSuspected = errors.New("compaction of the source topic may have removed a tombstone before it was copied")
+)
+
 // round is one call of [Worker.Work]. A duty that can't end yet calls wait, and the round goes on with the next duty. A
 // method returns an error only if a state was not stored. That ends the round, because the stored state is then unknown.
 type round struct {
@@ -115,6 +121,12 @@ func (r *round) fetch(ctx context.Context) error {
 		next.Revision++
 		if err := r.save(ctx, next); err != nil {
 			return err
+		}
+		switch loss {
+		case link.LossProved:
+			r.wait("", errLossProved)
+		case link.LossSuspected:
+			r.wait("", errLossSuspected)
 		}
 	}
 
@@ -239,6 +251,9 @@ func (r *round) followPeer(ctx context.Context) error {
 	peer, ok := r.view(ctx)
 	if !ok {
 		return nil
+	}
+	if peer.Topic.Status == "" && peer.MirrorsAnother { // a topic of another link has left this reversal for good
+		peer.Topic.Status = fsm.Regular
 	}
 	if news, ok := fsm.PeerNews(r.topic.State, peer.Topic.Status, peer.Topic.Sequence, peer.Topic.StopOffsets); ok {
 		return r.report(ctx, news, fsm.Observation{})

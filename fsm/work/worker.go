@@ -27,28 +27,13 @@ type Worker struct {
 	db      Database
 	brokers Brokers
 	peer    Peer
+	// deleteLog is nil if it was not set. The pointer keeps Worker comparable.
+	deleteLog *func(context.Context, fsm.Topic) error
 }
 
-// New returns a Worker. No argument may be nil.
+// New returns a Worker. No argument may be nil. Call [Worker.SetDeleteLog] next.
 func New(db Database, brokers Brokers, peer Peer) *Worker {
 	return &Worker{db: db, brokers: brokers, peer: peer}
-}
-
-// CreateMirror creates a mirror topic of the other cluster's topic source, and returns it. Its name is the link's prefix
-// followed by source. Its log begins with the first Fetch of [Worker.Work]. If the other cluster does not answer, the
-// rejection has the code peer-unreachable, and is [fsm.TransitionError.Retryable].
-func (w *Worker) CreateMirror(ctx context.Context, linkName, source string) (fsm.Topic, error) {
-	half, err := w.loadLink(ctx, linkName)
-	if err != nil {
-		return fsm.Topic{}, err
-	}
-
-	return w.update(ctx, linkName, half.Config.Prefix+source, func(h fsm.Half, t fsm.Topic) (fsm.Topic, error) {
-		if source == "" {
-			return t, rejection(t, fsm.EventCreate, codes.SourceUnreadable, "the name of the source topic is empty")
-		}
-		return w.decideRequest(ctx, h, t, fsm.EventCreate, source)
-	})
 }
 
 // Request applies one of the API's seven verbs to a topic, and returns the stored topic. A pause and a resume take effect
@@ -60,6 +45,9 @@ func (w *Worker) CreateMirror(ctx context.Context, linkName, source string) (fsm
 // topic. A promotion and a failover leave the source topic writable too, so stop its producers yourself. A restore deletes
 // the records that the mirror topic had not copied when it stopped. It has no dry run: to count those records first,
 // subtract the Topic.StopOffsets of the other cluster's [Worker.View] from the ends of your log.
+//
+// A restore also affects the restored topic's other mirror topics, as on a third cluster. If one has copied a record
+// that the restore removes, it must become FAILED, and only your Fetch can notice that; see clause B14 of [Brokers].
 //
 // A verb that is under way or has ended may be rejected when it is repeated. So after a lost answer, read the topic's status.
 //
@@ -103,11 +91,12 @@ func (w *Worker) decideRequest(ctx context.Context, h fsm.Half, t fsm.Topic, eve
 }
 
 // Fire loads a topic, applies an event by [fsm.Half.Fire], and stores and returns the result. It calls only the [Database].
-// A server needs it for two events, both with an empty observation:
+// A server needs it for [fsm.EventAcceptLoss], with an empty observation, when an operator accepts that a mirror topic
+// has missed records.
 //
-//   - [fsm.EventAcceptLoss], when an operator accepts that a mirror topic has missed records;
-//   - [fsm.EventDeleteTopic], before you delete the log of any topic. linkName may be empty for this event. Give the log
-//     the revision of the result, so that a late Fetch can't create it again.
+// To delete a topic, call [Worker.DeleteTopic]. Fire accepts [fsm.EventDeleteTopic], also with an empty linkName, but
+// leaves it to you to delete the log with the revision of the result. That is dangerous without [Worker.SetDeleteLog]:
+// after a crash or a delay, a new mirror topic goes on in the old log, and is ACTIVE with wrong records.
 //
 // Pass other events only in tests, as for fsmtest.RunControlPlane: Fire can't check that a report is true.
 func (w *Worker) Fire(ctx context.Context, linkName, topic string, e fsm.MirrorEvent, seen fsm.Observation) (fsm.Topic, error) {
@@ -224,8 +213,13 @@ func (w *Worker) release(ctx context.Context, h fsm.Half, t fsm.Topic) error {
 // stores the result. On both clusters, call it again and again for each topic whose Link is set, whatever its status. A
 // reversal takes about five calls, during which neither topic is writable, so keep the pause between calls short.
 //
-// An error only says why the topic waits: log it, and go on calling. Nil does not mean that a verb has ended; the status
-// shows that. While a verb waits, Work stores one of these reasons in [fsm.MirrorState].Transition:
+// Go on calling after an error. It says why the topic waits, which is normal for a moment, so warn if errors last. An
+// ACTIVE topic stores no reason: if its Fetch keeps failing, only these errors show that. A call also returns an error
+// when it stores a proved or suspected loss, or makes the topic FAILED. Later calls may return nil, so read the row
+// after an error, and warn of its Loss or its status at once.
+//
+// Nil does not mean that a verb has ended; the status shows that. A promotion that is only behind its source has no
+// reason. For any other verb that waits, Work stores one of these reasons in [fsm.MirrorState].Transition:
 //
 //   - [link.TaskRemoteLinkNotFound]: the other cluster has no half of the link.
 //   - [link.TaskRemoteMirrorNotFound]: the other cluster no longer has the topic that the verb needs, or lacks one of
