@@ -176,9 +176,9 @@ type Brokers interface {
 	// B28 cut: Truncate removes each partition's records at and after its offset, and skips a partition that is shorter
 	// or missing. It returns nil when every replica has done so durably.
 	//
-	// B29 copy anew: Truncate empties a partition, so that Fetch copies it from the source's start, if retention has
-	// moved the partition's start beyond the offset. It does the same in a compacted topic, where a removed record may
-	// have replaced an earlier one.
+	// B29 copy anew: Truncate empties a partition that retention or compaction has changed, so that Fetch copies it
+	// from the source's start. Such a partition may lack old records that the source has, or start beyond the offset.
+	// In a compacted topic, a record that is cut off may have replaced an earlier one.
 	//
 	// B30 cut offsets: Truncate lowers the consumer offsets that are beyond the offsets.
 	Truncate(ctx context.Context, t fsm.Topic, offsets []int64) error
