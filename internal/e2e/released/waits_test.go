@@ -22,13 +22,14 @@ import (
 )
 
 // waitFixtures have hangs, long fences, missing logs and withdrawn restores.
-var waitFixtures = []string{"d56642f", "f3436376"}
+var waitFixtures = []string{"d56642f", "f3436376", "f3b813fa"}
 
 // serversStopped has, for each fixture with a Copier, a time soon after its servers stopped.
 var serversStopped = map[string]time.Time{
 	"8c48ebc-losses": time.Date(2026, time.December, 29, 18, 0, 0, 0, time.UTC),
 	"d56642f":        time.Date(2026, time.December, 31, 1, 30, 0, 0, time.UTC),
 	"f3436376":       time.Date(2027, time.January, 1, 8, 0, 0, 0, time.UTC),
+	"f3b813fa":       time.Date(2027, time.January, 2, 4, 0, 0, 0, time.UTC),
 }
 
 // accepts reports whether a dry run of a verb succeeds.
