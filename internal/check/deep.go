@@ -134,14 +134,14 @@ func (g *gate) deepSteps() []step {
 
 // nightlySteps returns the checks that are too slow for the gate, but take only minutes.
 func (g *gate) nightlySteps() []step {
-	return append(g.fullSteps(), []step{
+	return slices.Concat(g.nightlyRaceSteps(), g.fullSteps(), []step{
 		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
 		{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
 		{"install/release", "the same from a tagged release of its files", g.installRelease},
 		{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},
 		{"test/" + benchModule, "the benchmarks work, and keep their budgets of allocations", g.testModule(benchModule)},
 		{"fuzz", "every fuzz target for a short time", g.fuzz},
-	}...)
+	})
 }
 
 // long runs chosen tests of the root module, with the time limit of a long job.

@@ -16,9 +16,9 @@ var platforms = []platform{
 	{"darwin", "arm64"}, {"windows", "amd64"}, {"js", "wasm"},
 }
 
-// compileFlags are the same for all builds and in .ci/run, so that each package is compiled once. With -trimpath,
-// that includes copies of the checkout. The data for debuggers would need a sixth of the compiler's time; stack
-// traces don't use it.
+// compileFlags are the same for all builds and in .ci/run, so that the steps share the build cache. With -trimpath,
+// copies of the checkout share it too. A package is still compiled again as a dependency of a nested module, and for the
+// race detector. The data for debuggers would need a sixth of the compiler's time; stack traces don't use it.
 const compileFlags = "-trimpath -gcflags=all=-dwarf=false"
 
 // fewerCollections saves the tools and the tests a fifth of their time. .ci/run sets the same.

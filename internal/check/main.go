@@ -179,7 +179,7 @@ func (g *gate) steps() []step {
 		{"fmt", "gofumpt finds nothing to change, in any module", g.format},
 		{"vet/root", "go vet ./...", g.vet("")},
 		{"staticcheck/root", "staticcheck ./...", g.staticcheck("")},
-		{"race/root", "go test -race -short, for packages with goroutines or locks", g.race("", isConcurrent)},
+		{"race/root", "go test -race -short, for the library's packages with goroutines or locks", g.race("", racesInGate)},
 		{"tidy", "go mod tidy -diff, in each module", g.tidy},
 		{"shellcheck", "shellcheck finds nothing in " + shellDir, g.shellcheck},
 		{"awk", "awk accepts the syntax of the programs in " + shellDir, g.awkSyntax},
@@ -187,7 +187,7 @@ func (g *gate) steps() []step {
 	for _, m := range g.modules {
 		busy = append(busy, g.moduleChecks(m)...)
 		if m != benchModule {
-			waiting = append(g.moduleTests(m), waiting...) // the backends wait most
+			waiting = slices.Insert(waiting, 0, step{"test/" + m, asInRoot, g.testModule(m)}) // the backends wait most
 		}
 	}
 

@@ -38,11 +38,6 @@ func (g *gate) moduleChecks(dir string) []step {
 	return []step{{"vet/" + dir, asInRoot, g.vet(dir)}, {"staticcheck/" + dir, asInRoot, g.staticcheck(dir)}}
 }
 
-// moduleTests returns the steps that run its tests.
-func (g *gate) moduleTests(dir string) []step {
-	return []step{{"test/" + dir, asInRoot, g.testModule(dir)}, {"race/" + dir, asInRoot, g.race(dir, isConcurrent)}}
-}
-
 // testModule returns the step that runs all tests of a nested module.
 func (g *gate) testModule(dir string) func(context.Context) result {
 	return func(ctx context.Context) result {

@@ -9,10 +9,48 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // benchModule has only measurements, which the race detector would distort.
 const benchModule = "internal/bench"
+
+// simulations are the root module's simulations and test kits, which are slow under the race detector.
+var simulations = []string{
+	"fsm/fsmtest",
+	"fsm/work/worktest",
+	"internal/check/oldprograms",
+	"store/host/hosttest",
+	"store/host/internal/day",
+	"store/host/internal/progress",
+	"store/host/internal/scale",
+	"store/kv/kvtest",
+	"store/servertest",
+	"store/storetest",
+}
+
+// racesInGate reports whether the gate runs a package of the root module under the race detector.
+func racesInGate(p *tree.Package) bool {
+	return isConcurrent(p) && !slices.Contains(simulations, p.Path)
+}
+
+// racesAtNight reports whether the job nightly does that instead.
+func racesAtNight(p *tree.Package) bool { return isConcurrent(p) && !racesInGate(p) }
+
+// nightlyRaceSteps returns the race detector's steps for the packages that the gate omits. Their tests have the quick
+// size, because [gate.fullSteps] has the full one.
+func (g *gate) nightlyRaceSteps() []step {
+	quick := *g
+	quick.env = slices.Concat(g.env, []string{testsize.Variable + "=0"})
+
+	list := []step{{"race/root", "go test -race -short, for the simulations and test kits", quick.race("", racesAtNight)}}
+	for _, m := range g.modules {
+		if m != benchModule {
+			list = append(list, step{"race/" + m, "go test -race -short in this nested module", quick.race(m, isConcurrent)})
+		}
+	}
+	return list
+}
 
 // race returns the step that runs chosen packages of a module under the race detector.
 // The detector makes tests 10 to 25 times slower, so they run with -short.
