@@ -1,8 +1,9 @@
 // Package controlplane is a whole control plane for cluster links on the packages link, validate, fsm and fsm/work, with a
 // table of its own and without package store. internal/docs/USING.md explains it.
 //
-// It leaves out HTTP, timers, ACLs, consumer groups, topic configs and retention. It never uses the name of a deleted topic
-// again; a server that does must compare topic ids. Links between different pairs of clusters need different names.
+// It follows the clauses of package work, which its comments cite as in (B2), and passes fsm/work/worktest. Replace its
+// memory with your database and your logs, and give it a [Transport]. It knows one other cluster: with several, choose
+// the transport by the link's name.
 package controlplane
 
 import (
@@ -16,15 +17,23 @@ import (
 )
 
 // Cluster is the control plane of one cluster. It remembers nothing outside its table, so a restart needs no code. Verbs,
-// the deletion of a link and the calls of the other cluster go straight to the Worker.
+// the deletion of a link or a topic, and the calls of the other cluster go straight to the Worker.
 type Cluster struct {
 	ID     string
 	Table  *Table
 	Worker *work.Worker
 }
 
-func New(id string, table *Table, brokers work.Brokers, peer work.Peer) *Cluster {
-	return &Cluster{ID: id, Table: table, Worker: work.New(table, brokers, peer)}
+// Brokers are all that the Worker needs of your brokers.
+type Brokers interface {
+	work.Brokers
+	DeleteLog(ctx context.Context, t fsm.Topic) error
+}
+
+func New(id string, table *Table, brokers Brokers, peer work.Peer) *Cluster {
+	worker := work.New(table, brokers, peer)
+	worker.SetDeleteLog(brokers.DeleteLog)
+	return &Cluster{ID: id, Table: table, Worker: worker}
 }
 
 // CreateLink validates a request and stores it. It does not check the other cluster, as with validate_link=false.
@@ -68,11 +77,6 @@ func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error {
 		row.Half, err = row.Half.FireLink(e, fsm.LinkObservation{})
 		return err
 	})
-}
-
-// CreateTopic creates an ordinary topic. It fails if the name has a row already.
-func (c *Cluster) CreateTopic(ctx context.Context, name string) error {
-	return c.Table.SaveTopic(ctx, fsm.Topic{Name: name, State: fsm.MirrorState{Status: fsm.Regular}, Revision: 1})
 }
 
 // CreateMirror validates a request, and creates the mirror topic.

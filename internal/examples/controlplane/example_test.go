@@ -78,7 +78,8 @@ func TestLinksKeepTheirOwnTopics(t *testing.T) {
 			t.Fatalf("%s: the error is %v", step.name, err)
 		}
 	}
-	if got := west.Table.Topics["east.orders"].State.Status; got != fsm.Regular || west.status() != link.MirrorActive || west.CreateTopic(t.Context(), "east.orders") == nil {
+	_, err = west.Worker.CreateTopic(t.Context(), "east.orders")
+	if got := west.Table.Topics["east.orders"].State.Status; got != fsm.Regular || west.status() != link.MirrorActive || err == nil {
 		t.Errorf("the topics are %s and %s, want REGULAR and ACTIVE", got, west.status())
 	}
 }
@@ -108,7 +109,8 @@ func TestAPromotedTopicCanBeMirroredByAThirdCluster(t *testing.T) {
 		t.Fatal(west.status(), err)
 	}
 
-	north := controlplane.New("north", controlplane.NewTable(), &controlplane.Broker{}, &controlplane.Peer{Other: west.Worker})
+	westServer := &controlplane.Server{Cluster: west.Cluster, Broker: controlplane.NewBroker(nil)}
+	north := controlplane.NewServer("north", westServer.Serve)
 	request := link.NewCreateRequest("bootstrap.servers", "west.example.com:9092")
 	request.SourceClusterID = "west"
 	if err := errors.Join(north.CreateLink("copy", request.AppendJSON(nil)), north.CreateMirror(t.Context(), "copy", []byte(`{"source_topic_name": "orders"}`))); err != nil {

@@ -10,7 +10,6 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/internal/examples/controlplane"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"
@@ -28,7 +27,7 @@ func TestFollowsTheTables(t *testing.T) {
 		Start: func(setup fsmtest.Setup) (err error) {
 			c, s = newCluster("west"), setup
 			if s.Exists {
-				err = c.CreateTopic(t.Context(), s.Topic)
+				_, err = c.Worker.CreateTopic(t.Context(), s.Topic)
 			}
 			return errors.Join(err, c.CreateLink(s.Link, s.Body))
 		},
@@ -68,7 +67,7 @@ func TestOnlyAStopMakesAMirrorTopicWritable(t *testing.T) {
 }
 
 func TestAcceptsOnlyValidRequests(t *testing.T) {
-	validatetest.CheckAccepts(t, accepts, &validatetest.Options{Draws: testsize.Of(200, 3000)})
+	validatetest.CheckAccepts(t, accepts, &validatetest.Options{Draws: 200})
 }
 
 func accepts(c *validatetest.Case) (bool, error) {

@@ -41,11 +41,17 @@ func TestLifeOfATopic(t *testing.T) {
 		defer time.Sleep(time.Second) // for the loop to end
 		defer cancel()
 
-		eastLog := &controlplane.Broker{Table: controlplane.NewTable()}
-		westLog := &controlplane.Broker{Table: controlplane.NewTable(), Other: eastLog}
-		toEast, toWest := &controlplane.Peer{}, &controlplane.Peer{}
-		east, west := controlplane.New("east", eastLog.Table, eastLog, toWest), controlplane.New("west", westLog.Table, westLog, toEast)
-		eastLog.Other, toEast.Other, toWest.Other = westLog, east.Worker, west.Worker
+		east, west := newServers()
+		values := func(s *controlplane.Server) (values []string) {
+			partitions, err := s.Broker.Read(ctx, orders)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for offset := range int64(len(partitions[0])) {
+				values = append(values, partitions[0][offset])
+			}
+			return values
+		}
 
 		must := func(errs ...error) {
 			t.Helper()
@@ -60,29 +66,29 @@ func TestLifeOfATopic(t *testing.T) {
 				synctest.Wait()
 				must(east.Worker.Work(ctx, orders))
 			}
-			if e, w := eastLog.Records(orders), westLog.Records(orders); !slices.Equal(e, want) || !slices.Equal(w, want) {
+			if e, w := values(east), values(west); !slices.Equal(e, want) || !slices.Equal(w, want) {
 				t.Fatalf("east has %q and west %q, want %q", e, w, want)
 			}
 		}
 
-		must(east.CreateLink(dr, linkTo("west")), west.CreateLink(dr, linkTo("east")), east.CreateTopic(ctx, orders))
-		must(eastLog.Produce(ctx, orders, "a"), west.CreateMirror(ctx, dr, []byte(`{"source_topic_name": "orders"}`)))
+		must(east.CreateLink(dr, linkTo("west")), west.CreateLink(dr, linkTo("east")), east.CreateTopic(ctx, orders, 1))
+		must(east.Produce(ctx, orders, 0, "key", "a"), west.CreateMirror(ctx, dr, []byte(`{"source_topic_name": "orders"}`)))
 		go func() {
-			if err := reverse(ctx, west.Table, westLog, toEast); err != nil {
+			if err := reverse(ctx, west.Table, west.Broker, west.Peer); err != nil {
 				t.Error(err)
 			}
 		}()
 		settle("a")
-		if eastLog.Produce(ctx, orders, "rejected") == nil {
+		if east.Produce(ctx, orders, 0, "key", "rejected") == nil {
 			t.Error("the former source accepts a producer")
 		}
-		must(westLog.Produce(ctx, orders, "b"))
+		must(west.Produce(ctx, orders, 0, "key", "b"))
 		settle("a", "b")
 
-		must(requestAt(east, dr, orders, link.Failover))
+		must(requestAt(east.Cluster, dr, orders, link.Failover))
 		settle("a", "b")
-		must(westLog.Produce(ctx, orders, "not copied"), eastLog.Produce(ctx, orders, "c"))
-		must(requestAt(west, dr, orders, link.TruncateAndRestore))
+		must(west.Produce(ctx, orders, 0, "key", "not copied"), east.Produce(ctx, orders, 0, "key", "c"))
+		must(requestAt(west.Cluster, dr, orders, link.TruncateAndRestore))
 		settle("a", "b", "c")
 	})
 }

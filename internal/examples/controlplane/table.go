@@ -10,12 +10,17 @@ import (
 
 // Table stands for your database, and its lock for a transaction. It implements work.Database. The rows can be stored as JSON.
 type Table struct {
+	hasLog func(topic string) bool
+
 	mu     sync.Mutex
 	Links  map[string]LinkRow
 	Topics map[string]fsm.Topic
 }
 
-func NewTable() *Table { return &Table{Links: map[string]LinkRow{}, Topics: map[string]fsm.Topic{}} }
+// NewTable returns an empty table. hasLog asks the brokers, whose topics may be older than the control plane.
+func NewTable(hasLog func(topic string) bool) *Table {
+	return &Table{hasLog: hasLog, Links: map[string]LinkRow{}, Topics: map[string]fsm.Topic{}}
+}
 
 // Link returns the row of a link, which is zero if there is none.
 func (db *Table) Link(name string) LinkRow {
@@ -48,7 +53,10 @@ func (db *Table) LoadTopic(_ context.Context, name string) (fsm.Topic, error) {
 	if t, ok := db.Topics[name]; ok {
 		return t, nil
 	}
-	return fsm.Topic{State: fsm.MirrorState{Status: fsm.Absent}}, nil // every topic of this server has a row
+	if db.hasLog(name) { // D4
+		return fsm.Topic{State: fsm.MirrorState{Status: fsm.Regular}}, nil
+	}
+	return fsm.Topic{State: fsm.MirrorState{Status: fsm.Absent}}, nil
 }
 
 func (db *Table) TopicsOf(_ context.Context, linkName string) (topics []fsm.Topic, _ error) {

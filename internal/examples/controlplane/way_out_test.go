@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -18,9 +17,9 @@ import (
 )
 
 func TestThereIsAWayOut(t *testing.T) {
-	ways, taken := readWays(t), map[string]int{}
+	taken := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
-		situation, err := checkWayOut(ways, fsmtest.HistoriesWithLastingFault().Draw(t, "history"))
+		situation, err := checkWayOut(fsmtest.HistoriesWithLastingFault().Draw(t, "history"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,14 +39,13 @@ func TestAStalledVerbCanBeEnded(t *testing.T) {
 	produce, work := fsmtest.Move{Kind: fsmtest.MoveProduce}, fsmtest.Move{At: 1, Kind: fsmtest.MoveWork}
 	reverse, failover, restore := request(1, fsm.EventReverseAndStart), request(1, fsm.EventFailover), request(0, fsm.EventTruncateAndRestore)
 
-	ways := readWays(t)
 	for want, history := range map[string]fsmtest.History{
 		"PENDING_SYNCHRONIZE, fence never confirmed":     {produce, reverse, lasting(0, fsmtest.FaultStuckFence)},
 		"PENDING_SYNCHRONIZE, other half deleted":        {produce, reverse, lasting(0, fsmtest.FaultHalfDeleted)},
 		"PENDING_SETUP_FOR_RESTORE, other half deleted":  {produce, failover, work, restore, lasting(1, fsmtest.FaultHalfDeleted)},
 		"PENDING_SETUP_FOR_RESTORE, other topic deleted": {produce, failover, work, restore, lasting(1, fsmtest.FaultTopicDeleted)},
 	} {
-		if got, err := checkWayOut(ways, history); err != nil || got != want {
+		if got, err := checkWayOut(history); err != nil || got != want {
 			t.Errorf("%s: the situation is %q, and the error %v", want, got, err)
 		}
 	}
@@ -110,7 +108,7 @@ func TestReversalWaitsIfItsFencedSourceLosesItsHalf(t *testing.T) {
 
 // way is a row of the table "Ways out".
 type way struct {
-	requests      []string
+	requests      string
 	leavesRecords bool
 }
 
@@ -119,28 +117,50 @@ var faultNames = map[fsmtest.Fault]string{
 	fsmtest.FaultTopicDeleted: "other topic deleted", fsmtest.FaultStuckFence: "fence never confirmed",
 }
 
-// readWays reads the table from the manual, by status and fault.
-func readWays(t *testing.T) map[string]way {
-	page, err := os.ReadFile("../../../fsm/STATES.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+// ways is the table "Ways out" of fsm/STATES.md, by status and fault.
+var ways = map[string]way{
+	"PENDING_MIRROR, fence never confirmed":              {"pause on the other cluster", false},
+	"PENDING_MIRROR, other cluster dead":                 {"delete the link with force", true},
+	"PENDING_MIRROR, other half deleted":                 {"none needed", false},
+	"PENDING_MIRROR, other topic deleted":                {"none needed", false},
+	"PENDING_RESTORE, fence never confirmed":             {"none needed", false},
+	"PENDING_RESTORE, other cluster dead":                {"wait, then failover", true},
+	"PENDING_RESTORE, other half deleted":                {"wait, then failover", true},
+	"PENDING_RESTORE, other topic deleted":               {"wait, then failover", false},
+	"PENDING_SETUP_FOR_RESTORE, fence never confirmed":   {"none needed", false},
+	"PENDING_SETUP_FOR_RESTORE, other cluster dead":      {"failover", true},
+	"PENDING_SETUP_FOR_RESTORE, other half deleted":      {"failover", true},
+	"PENDING_SETUP_FOR_RESTORE, other topic deleted":     {"failover", false},
+	"PENDING_STOPPED (failover), fence never confirmed":  {"none needed", false},
+	"PENDING_STOPPED (failover), other cluster dead":     {"none needed", false},
+	"PENDING_STOPPED (failover), other half deleted":     {"none needed", false},
+	"PENDING_STOPPED (failover), other topic deleted":    {"none needed", false},
+	"PENDING_STOPPED (promotion), fence never confirmed": {"none needed", false},
+	"PENDING_STOPPED (promotion), other cluster dead":    {"failover", true},
+	"PENDING_STOPPED (promotion), other half deleted":    {"failover", true},
+	"PENDING_STOPPED (promotion), other topic deleted":   {"failover", false},
+	"PENDING_STOPPED (reversal), fence never confirmed":  {"none needed", false},
+	"PENDING_STOPPED (reversal), other cluster dead":     {"pause, then failover", true},
+	"PENDING_STOPPED (reversal), other half deleted":     {"pause, then failover", true},
+	"PENDING_STOPPED (reversal), other topic deleted":    {"pause, then failover", false},
+	"PENDING_SYNCHRONIZE, fence never confirmed":         {"pause", false},
+	"PENDING_SYNCHRONIZE, other cluster dead":            {"pause, then failover", true},
+	"PENDING_SYNCHRONIZE, other half deleted":            {"pause, then failover", true},
+	"PENDING_SYNCHRONIZE, other topic deleted":           {"pause, then failover", false},
 
-	ways := map[string]way{}
-	for line := range strings.Lines(string(page)) {
-		if cells := strings.Split(strings.Trim(line, "| \n"), " | "); len(cells) == 4 && strings.HasPrefix(cells[0], "PENDING_") {
-			ways[cells[0]+", "+cells[1]] = way{strings.Split(cells[2], ", then "), strings.Contains(cells[3], "records left behind")}
-		}
-	}
-	for _, fault := range faultNames { // the text above the table
-		ways["ACTIVE, "+fault] = way{[]string{"failover"}, true}
-		ways["PAUSED, "+fault] = way{[]string{"failover"}, true}
-	}
-	return ways
+	"ACTIVE, other cluster dead":    {"failover", true},
+	"ACTIVE, other half deleted":    {"failover", true},
+	"ACTIVE, other topic deleted":   {"failover", true},
+	"ACTIVE, fence never confirmed": {"failover", true},
+
+	"PAUSED, other cluster dead":    {"failover", true},
+	"PAUSED, other half deleted":    {"failover", true},
+	"PAUSED, other topic deleted":   {"failover", true},
+	"PAUSED, fence never confirmed": {"failover", true},
 }
 
 // checkWayOut plays a history with a lasting fault, and then does what the table says. It returns the row that it used.
-func checkWayOut(ways map[string]way, history fsmtest.History) (situation string, _ error) {
+func checkWayOut(history fsmtest.History) (situation string, _ error) {
 	w, err := newWorld()
 	if err != nil {
 		return "", err
@@ -155,7 +175,7 @@ func checkWayOut(ways map[string]way, history fsmtest.History) (situation string
 	s := w.sides[1-w.lasting.At]
 	situation = s.situation()
 	row, own, acknowledged := ways[situation], slices.Clone(s.log), slices.Clone(w.acknowledged)
-	for _, request := range row.requests {
+	for request := range strings.SplitSeq(row.requests, ", then ") {
 		if err := s.follow(request); err != nil {
 			return situation, fmt.Errorf("no way out of %s: %w", situation, err)
 		}
@@ -238,9 +258,8 @@ func (s *side) suffer(fault fsmtest.Fault) error {
 		return s.Worker.DeleteLink(context.Background(), dr, true)
 	case fsmtest.FaultTopicDeleted:
 		w.acknowledged = slices.DeleteFunc(w.acknowledged, s.other.lacks)
-		s.log, s.accepts, s.stop, s.other.owed = nil, false, "", 0
-		_, err := s.Worker.Fire(context.Background(), dr, orders, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, fsm.Observation{})
-		return err
+		s.accepts, s.stop, s.other.owed = false, "", 0
+		return s.Worker.DeleteTopic(context.Background(), orders)
 	}
 	return nil
 }

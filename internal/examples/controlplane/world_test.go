@@ -20,8 +20,17 @@ const dr, orders = "dr", "orders"
 
 // newCluster returns a cluster that has no other one.
 func newCluster(id string) *controlplane.Cluster {
-	table := controlplane.NewTable()
-	return controlplane.New(id, table, &controlplane.Broker{Table: table}, &silentPeer{})
+	unanswered := func(context.Context, string, []byte) ([]byte, error) { return nil, errNoAnswer }
+	return controlplane.NewServer(id, unanswered).Cluster
+}
+
+// newServers returns two clusters that reach each other, without a link.
+func newServers() (east, west *controlplane.Server) {
+	east = controlplane.NewServer("east", func(ctx context.Context, path string, request []byte) ([]byte, error) {
+		return west.Serve(ctx, path, request)
+	})
+	west = controlplane.NewServer("west", east.Serve)
+	return east, west
 }
 
 // silentPeer counts its calls, and answers none.
@@ -78,7 +87,7 @@ type world struct {
 }
 
 // side is a cluster. It is also its brokers, and its transport to the other one. A history has no late call of
-// the brokers, so these check no revision; the tests of package work do.
+// the brokers, so these check no revision; TestConformance tests the real ones.
 type side struct {
 	*controlplane.Cluster
 	world *world
@@ -105,7 +114,7 @@ func newWorld() (*world, error) {
 	ids := [2]string{"east", "west"}
 	for i, id := range ids {
 		s := &side{world: w}
-		s.Cluster = controlplane.New(id, controlplane.NewTable(), s, transport{s})
+		s.Cluster = controlplane.New(id, controlplane.NewTable(func(string) bool { return false }), s, transport{s})
 		w.sides[i] = s
 		if err := s.CreateLink(dr, linkTo(ids[1-i])); err != nil {
 			return nil, err
@@ -115,7 +124,8 @@ func newWorld() (*world, error) {
 	east, west := w.sides[0], w.sides[1]
 	east.other, west.other = west, east
 	ctx := context.Background()
-	return w, errors.Join(east.CreateTopic(ctx, orders), west.CreateMirror(ctx, dr, []byte(`{"source_topic_name": "orders"}`)))
+	_, err := east.Worker.CreateTopic(ctx, orders)
+	return w, errors.Join(err, west.CreateMirror(ctx, dr, []byte(`{"source_topic_name": "orders"}`)))
 }
 
 func (s *side) state() fsm.MirrorState { return s.Table.Topics[orders].State }
@@ -224,6 +234,11 @@ func (s *side) Truncate(_ context.Context, _ fsm.Topic, offsets []int64) error {
 		return fmt.Errorf("%d offsets to truncate to, want 1", len(offsets))
 	}
 	s.log = slices.Clone(s.log[:min(int(offsets[0]), len(s.log))])
+	return nil
+}
+
+func (s *side) DeleteLog(context.Context, fsm.Topic) error {
+	s.log = nil
 	return nil
 }
 
