@@ -2,6 +2,7 @@ package doctor_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/store/doctor"
@@ -30,12 +31,43 @@ func TestCodes(t *testing.T) {
 	}
 }
 
+const orExclude = " But if a group has moved to this cluster before a promotion, exclude it in " +
+	"consumer.offset.group.filters instead: once it stops, the sync sets it back to the source's offsets."
+
+func TestHintOffersToExcludeAGroupThatHoldsUpAPromotion(t *testing.T) {
+	inUse := func(message string) string {
+		return `[{"error_code":"CONSUMER_GROUP_IN_USE_ERROR","error_message":"` + message + `"}]`
+	}
+	topic := func(status, errors string) string {
+		return `{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"` + status +
+			`","mirror_state_transition_errors":` + errors + `}`
+	}
+	for name, tt := range map[string]struct {
+		listing string
+		want    bool
+	}{
+		"a named group":     {topic("PENDING_STOPPED", inUse("Consumer group 'billing' is in use.")), true},
+		"only the code":     {topic("PENDING_STOPPED", inUse("")), true},
+		"no listed reason":  {topic("PENDING_STOPPED", "[]"), true},
+		"only the reason":   {inUse("Consumer group 'billing' is in use."), true},
+		"the other cluster": {topic("PENDING_STOPPED", inUse("group 'billing' is in use on the other cluster")), false},
+		"a restore":         {topic("PENDING_SETUP_FOR_RESTORE", inUse("Consumer group 'billing' is in use.")), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := examine(t, tt.listing)
+			if len(got) != 1 || strings.Contains(got[0], orExclude) != tt.want {
+				t.Errorf("got %q, want one finding; with the offer: %t", got, tt.want)
+			}
+		})
+	}
+}
+
 // The cure of a pending mirror topic names the consumer group that it waits for.
 func TestGroupInUse(t *testing.T) {
 	const pending = `{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"PENDING_STOPPED"`
 	const inUse = `[{"error_code":"CONSUMER_GROUP_IN_USE_ERROR","error_message":"Consumer group 'billing' is in use."}]`
 	want := "warning dr/orders: the mirror topic is changing state: PENDING_STOPPED; blocked by CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster." +
-		" In a reverse, stop them on the other cluster too: until then, nobody can write to either topic."
+		" In a reverse, stop them on the other cluster too: until then, nobody can write to either topic." + orExclude
 	for name, documents := range map[string][]string{
 		"in the answer":        {pending + `,"mirror_state_transition_errors":` + inUse + `}`},
 		"in a list of its own": {pending + `}`, inUse},
@@ -45,7 +77,7 @@ func TestGroupInUse(t *testing.T) {
 		}
 	}
 	task := `[{"task_name":"ConsumerOffsetSync","state":"ACTIVE","errors":` + inUse + `}]`
-	if got := examine(t, task); len(got) != 1 || got[0] != "warning /: task ConsumerOffsetSync reports CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster." {
+	if got := examine(t, task); len(got) != 1 || got[0] != "warning /: task ConsumerOffsetSync reports CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster."+orExclude {
 		t.Errorf("%q", got)
 	}
 }

@@ -14,7 +14,7 @@ const (
 	mirrorAnew    = "delete it, and create it again as a mirror topic."
 
 	// cureTwoWriters is also in shell/confluent/accepted.sh.
-	cureTwoWriters = compareTopics + "Then restore that one after a count. If the count is rejected, mirror it anew: " + mirrorAnew
+	cureTwoWriters = compareTopics + "Then restore that one after a dry run. If the dry run is rejected, mirror it anew: " + mirrorAnew
 	// cureNoRestore is for two topics of which neither can be restored.
 	cureNoRestore = compareTopics + "Then mirror that one anew: " + mirrorAnew
 

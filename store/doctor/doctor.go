@@ -123,6 +123,11 @@ func (x *examiner) link(d *link.LinkData) {
 	for i := range d.Tasks {
 		x.task(d.LinkName, &d.Tasks[i])
 	}
+
+	// In an outage, IN_ERROR also counts the topics that only wait for the link.
+	if h := x.health[d.LinkName]; h.inLinkList || h.inMirrorList {
+		return
+	}
 	for _, c := range d.CategoryCounts {
 		if c.StateCategory == link.CategoryInError && c.Count > 0 {
 			x.add(codeMirrorFailed, validate.SeverityError, d.LinkName, "", fmt.Sprintf("mirror topics of the link that are IN_ERROR: %d", c.Count), "List its mirror topics to see which have failed.")
@@ -148,7 +153,7 @@ func (x *examiner) task(linkName string, t *link.LinkTask) {
 		text += " " + x.reason(e)
 	}
 	if reports {
-		x.add(codeTaskError, severity, linkName, "", text, cureOfAll(t.Errors))
+		x.add(codeTaskError, severity, linkName, "", text, cureOfAll(t.Errors)+exclusionCure("", t.Errors...))
 	}
 }
 
@@ -162,7 +167,10 @@ func (x *examiner) overlays() {
 	byLink, order := map[string]*seen{}, []string{}
 	reported := map[string]bool{}
 	for _, f := range x.findings {
-		reported[f.Link] = reported[f.Link] || f.Severity != validate.SeverityInfo
+		isTaskWarning := f.Code == codeTaskError && f.Severity == validate.SeverityWarning // it explains no outage
+		if f.Severity != validate.SeverityInfo && !isTaskWarning {
+			reported[f.Link] = true
+		}
 	}
 	for i := range x.l.Mirrors {
 		d := &x.l.Mirrors[i]
@@ -210,7 +218,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		for _, e := range blockers {
 			text += "; blocked by " + x.reason(e)
 		}
-		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(blockers))
+		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(blockers)+exclusionCure(s, blockers...))
 	case s == link.MirrorActive, s == link.MirrorStopped, s == "", s.Overlay():
 	case s == link.MirrorPaused:
 		add(codeMirrorPaused, validate.SeverityInfo, "the mirror topic is paused and copies nothing", "To continue, resume it.")
@@ -241,7 +249,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		if cure == "" && lossOf(d.TransitionErrors, link.Promote) == nil { // a loss has a finding and a hint of its own
 			cure = x.waitCure(d)
 		}
-		add(codeMirrorPending, validate.SeverityWarning, text, cure+x.reverseCure(d, errors))
+		add(codeMirrorPending, validate.SeverityWarning, text, cure+x.reverseCure(d, errors)+exclusionCure(s, errors...))
 	default:
 		add(codeStateUnknown, validate.SeverityWarning, "the mirror topic has the status "+string(s)+", which is unknown", "")
 	}
@@ -281,9 +289,7 @@ func (x *examiner) waitsFor(d *link.MirrorData) []link.LinkTaskError {
 // reverseCure returns an addition to the hint for a topic that waits for a consumer group, if the topic may be in a
 // reversal. The status does not tell: a promotion and a reversal both lead through PENDING_STOPPED.
 func (x *examiner) reverseCure(d *link.MirrorData, errors []link.LinkTaskError) string {
-	inUseHere := slices.ContainsFunc(errors, func(e link.LinkTaskError) bool {
-		return e.ErrorCode == link.TaskConsumerGroupInUse && !groupOnOtherCluster.MatchString(e.ErrorMessage)
-	})
+	inUseHere := slices.ContainsFunc(errors, isGroupInUseHere)
 	mayBeReversed := d.MirrorStatus == link.MirrorPendingStopped || d.MirrorStatus == link.MirrorPendingMirror
 	if !inUseHere || !mayBeReversed || x.health[d.LinkName].oneWay {
 		return ""
@@ -329,6 +335,9 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 	}
 	if d.MirrorStatus == link.MirrorPendingStopped && (other == nil || !other.oneWay) {
 		text += " In a reversal, stop the consumers on both clusters."
+	}
+	if d.MirrorStatus == link.MirrorPendingStopped && lagOf(d) <= 0 {
+		text += cureMovedGroup
 	}
 	if isPlatform(x.l) {
 		return text + " If that does not help, the REST API of the brokers shows the reason: GET /kafka/v3/clusters/" + cmp.Or(x.l.LocalCluster, "ID") + "/links/" + cmp.Or(d.LinkName, "LINK") + "/mirrors/" + cmp.Or(d.MirrorTopicName, "TOPIC") + "?include_state_transition_errors=true"

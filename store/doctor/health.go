@@ -22,6 +22,8 @@ type health struct {
 	refused bool
 	// inLinkList is set if the link's own state or error shows an outage.
 	inLinkList bool
+	// inMirrorList is set if the status of a mirror topic shows an outage.
+	inMirrorList bool
 	// other is the other cluster, empty if it is unknown.
 	other identity.Cluster
 	// oneWay is set if the link's configs show that it is not bidirectional.
@@ -55,8 +57,10 @@ func healths(l *listing.Listing) map[string]*health {
 		switch d.MirrorStatus {
 		case link.MirrorSourceUnavailable:
 			h.worsen(link.LinkUnavailable, "mirror topics are SOURCE_UNAVAILABLE")
+			h.inMirrorList = true
 		case link.MirrorLinkFailed:
 			h.worsen(link.LinkFailed, "mirror topics are LINK_FAILED")
+			h.inMirrorList = true
 		case link.MirrorLinkPaused:
 			h.worsen(link.LinkPaused, "mirror topics are LINK_PAUSED")
 		case link.MirrorActive, link.MirrorPendingStopped:

@@ -13,6 +13,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/store/doctor"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 func TestStates(t *testing.T) {
@@ -80,5 +81,43 @@ func TestHintNamesTheClusterOfTheGroup(t *testing.T) {
 
 	if found := doctor.Examine(listed(t, mirror)); len(found) != 1 || !strings.Contains(found[0].Cure, "stop the consumers on both clusters") {
 		t.Errorf("without a reason, got %v, want a hint that names both clusters", found)
+	}
+}
+
+func TestAnOutageIsNoFailedTopic(t *testing.T) {
+	const (
+		active      = `"link_state":"ACTIVE"`
+		unavailable = `"link_state":"UNAVAILABLE"`
+		unreachable = `"link_error":"BOOTSTRAP_TCP_CONNECTION_FAILED_ERROR"`
+		taskWarns   = `"tasks":[{"task_name":"ConsumerOffsetSync","state":"ACTIVE","errors":[{"error_code":"UNKNOWN"}]}]`
+	)
+	for name, tt := range map[string]struct {
+		link, topic string
+		wantFailed  bool
+	}{
+		"an outage":                      {unavailable + "," + unreachable, "SOURCE_UNAVAILABLE", false},
+		"only the link is listed":        {unavailable, "", false},
+		"only the link's error":          {unreachable, "", false},
+		"a failed link":                  {`"link_state":"FAILED"`, "LINK_FAILED", false},
+		"only the topic shows it":        {active, "SOURCE_UNAVAILABLE", false},
+		"the same beside a warning":      {active + "," + taskWarns, "SOURCE_UNAVAILABLE", false},
+		"a failed topic in an outage":    {unavailable, "FAILED", true},
+		"the count of a link that works": {active, "", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const counts = `"category_counts":[{"state_category":"IN_ERROR","count":1}]`
+			documents := []string{`{"kind":"KafkaLinkData","link_name":"dr",` + tt.link + "," + counts + "}"}
+			if tt.topic != "" {
+				documents = append(documents,
+					`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"`+tt.topic+`"}`)
+			}
+
+			found := doctor.Examine(listed(t, documents...))
+			hasError := slices.ContainsFunc(found, func(f doctor.Finding) bool { return f.Severity == validate.SeverityError })
+			hasFailed := slices.ContainsFunc(found, func(f doctor.Finding) bool { return f.Code == "mirror-has-failed" })
+			if !hasError || hasFailed != tt.wantFailed {
+				t.Errorf("got %v, want an error; of a failed topic: %t", found, tt.wantFailed)
+			}
+		})
 	}
 }
