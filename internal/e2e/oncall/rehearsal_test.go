@@ -88,3 +88,36 @@ func TestRehearsal(t *testing.T) {
 		})
 	}
 }
+
+// An interactive zsh has no comments by default. A remark would be an argument, or the end of a chain of commands.
+func TestBlocksOfTheGuideHaveNoRemarks(t *testing.T) {
+	blocks := regexp.MustCompile("(?s:```sh.*?```)|\n(?:\n {4}.*)+").FindAllString(readGuide(t), -1)
+	if len(blocks) == 0 {
+		t.Fatal("the guide has no blocks")
+	}
+	for _, block := range blocks {
+		if strings.Contains(block, "#") {
+			t.Errorf("this block has a remark:\n%s", block)
+		}
+	}
+}
+
+func TestTheReaderCanCancelEachScript(t *testing.T) {
+	// After Ctrl-C, less fails only if it has the flag -K.
+	const interruptedLess = `less() { echo shown; [ "$1" != -K ]; }` + "\n"
+	p, g := withKafkaLogs(t), readBlocks(t)
+	cancelThenRun := func(block string) {
+		t.Helper()
+		stdout, stderr, code := p.sh(interruptedLess + "sh() { echo run; }\n" + block)
+		if code == 0 || stdout != "shown\n" {
+			t.Fatalf("%s\nprints %q with exit code %d, want only the script shown; %s", block, stdout, code, stderr)
+		}
+		p.must(block)
+		p.control("settle")
+	}
+
+	cancelThenRun(g.failover)
+	p.must(g.count)
+	cancelThenRun(g.restore)
+	cancelThenRun(g.reverse)
+}

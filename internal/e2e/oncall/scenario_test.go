@@ -16,7 +16,8 @@ type guide struct{ failover, count, restore, watch, reverse string }
 
 func readBlocks(t *testing.T) guide {
 	t.Helper()
-	blocks := strings.Split(readGuide(t), "```")
+	withConfluent, _, _ := strings.Cut(readGuide(t), "\n## On your own server") // the tutorial's server tests the rest
+	blocks := strings.Split(withConfluent, "```")
 	if len(blocks) != 11 {
 		t.Fatalf("the manual has %d blocks of commands about outages, want 5", len(blocks)/2)
 	}
