@@ -318,3 +318,102 @@ func TestMistakesOfADatabaseAreNamed(t *testing.T) {
 		}
 	}
 }
+
+type truncateSpy struct {
+	*cluster
+	offsets *[]int64
+}
+
+func (s truncateSpy) Truncate(ctx context.Context, t fsm.Topic, offsets []int64) error {
+	*s.offsets = offsets
+	return s.cluster.Truncate(ctx, t, offsets)
+}
+
+func TestARestoreCutsEachPartitionWhereTheMirrorTopicStopped(t *testing.T) {
+	w := mirroring(t)
+	w.isQuiet = true
+	w.west.hasExtraPartition = true // and east has fewer partitions
+	w.rest()
+	want := w.west.ends()
+	var got []int64
+	w.east.worker = work.New(w.east, truncateSpy{w.east, &got}, w.east)
+	w.play(w.west.settles(link.Failover, stopped, fsm.Regular))
+	w.play(w.east.settles(link.TruncateAndRestore, active, stopped))
+	if !slices.Equal(got, want) || want[0] == want[1] {
+		t.Errorf("the log is cut at %v, want %v", got, want)
+	}
+}
+
+func TestAReversalDoesNotEndWithoutItsLastView(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
+	w.fail("west.View", errInjected)
+	w.rest()
+	w.west.wantWaiting(link.MirrorPendingStopped, link.TaskInternalError)
+}
+
+func TestASourceDoesNotFollowAFailoverAfterAReversalWasGivenUp(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, func() bool { return w.west.state().PeerFenced }))
+	w.fail("Send", errInjected)
+	w.must(w.west.request(link.Pause))
+	w.must(w.west.request(link.Failover))
+	if err := w.west.work(); !w.west.is(stopped)() {
+		w.fatalf("the failover has not ended: %v", err)
+	}
+	w.workUntil(func() bool { return !w.east.is(link.MirrorPendingMirror)() })
+	if !w.east.is(fsm.Regular)() {
+		w.fatalf("the source has become a mirror topic without a comparison")
+	}
+}
+
+func TestViewPassesOnTheACLs(t *testing.T) {
+	if view, err := newWorld(t).east.worker.View(t.Context(), dr, orders, false, true); err != nil || view.Readable {
+		t.Errorf("the view is %+v (%v), want an unreadable topic", view, err)
+	}
+}
+
+func TestALossHoldsAfterItsAcceptanceAndEndsWithTheTopic(t *testing.T) {
+	w := mirroring(t)
+	w.play(step{w.outrun, w.hasHole})
+	w.must(w.west.fire(fsm.EventAcceptLoss))
+	w.wantCode(w.west.request(link.ReverseAndStart), "accepted-loss")
+	w.must(w.west.fire(fsm.EventDeleteTopic))
+	if w.west.row(orders).Loss != "" {
+		w.fatalf("a deleted topic keeps its loss")
+	}
+}
+
+func TestTheCallThatStoresALossReturnsAnError(t *testing.T) {
+	for loss, want := range map[link.LossKind]string{
+		link.LossProved: "has removed records", link.LossSuspected: "may have removed a tombstone", link.LossPassed: "",
+	} {
+		t.Run(string(loss), func(t *testing.T) {
+			w := mirroring(t)
+			w.west.reportedLoss = loss
+			err := w.west.work()
+			if w.west.row(orders).Loss != loss || (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+				w.fatalf("the error is %v, want %q and a stored loss", err, want)
+			}
+			w.must(w.west.work())
+		})
+	}
+}
+
+func TestASourceIsReleasedIfTheMirrorTopicNowBelongsToAnotherLink(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, func() bool { return w.west.state().PeerFenced }))
+
+	other := w.west.half
+	other.Name = "other"
+	w.must(w.west.deleteLink(true))
+	reversal := fsm.MirrorEvent{Name: fsm.EventPeerReverse, Sequence: 9}
+	moved, err := other.Fire(w.west.row(orders), reversal, fsm.Observation{})
+	w.must(err)
+	w.west.topics[orders] = moved
+
+	w.must(w.east.work())
+	if moved.Link != "other" || !w.east.produce() {
+		w.fatalf("want a writable source, and a mirror topic of the other link")
+	}
+}
