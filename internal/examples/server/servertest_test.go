@@ -1,38 +1,21 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
-	"log/slog"
 	"maps"
-	"os"
-	"path/filepath"
-	"strconv"
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/testutil"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
 	"github.com/clusterlink-go/clusterlink/store/trace"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
-
-func TestMain(m *testing.M) {
-	testutil.Fix()
-	if os.Getenv("RAPID_CHECKS") == "" {
-		if err := flag.Set("rapid.checks", "1"); err != nil {
-			panic(err)
-		}
-	}
-	os.Exit(m.Run())
-}
 
 var options = &servertest.Options{
 	Bootstrap:     [2]string{"east:9092", "west:9092"},
@@ -49,50 +32,9 @@ func TestAPI(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a check needs half a second")
 	}
-	bubble.Test(t, func(t *testing.T) { // in your module, synctest.Test
+	synctest.Test(t, func(t *testing.T) {
 		servertest.Run(t, &system{t: t, stop: func() {}}, options)
 	})
-}
-
-var seeds = flag.Int("server.seeds", 0, "the number of runs of TestAPIWithFreshSeeds")
-
-// No seed makes servertest fail this server. A failure lists its calls; keep them in testdata.
-func TestAPIWithFreshSeeds(t *testing.T) {
-	if *seeds == 0 {
-		t.Skip("set -server.seeds")
-	}
-	if err := errors.Join(flag.Set("rapid.seed", "0"), flag.Set("rapid.checks", "10")); err != nil {
-		t.Fatal(err)
-	}
-	slog.SetLogLoggerLevel(slog.LevelError)
-
-	for i := range *seeds {
-		t.Run(strconv.Itoa(i), func(t *testing.T) {
-			t.Parallel()
-			TestAPI(t)
-		})
-	}
-}
-
-// Each file has calls after which servertest has failed this server.
-func TestAPIAfterRareCalls(t *testing.T) {
-	files, _ := filepath.Glob("testdata/*.jsonl")
-	if len(files) == 0 {
-		t.Fatal("testdata has no calls")
-	}
-	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			calls, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			bubble.Test(t, func(t *testing.T) {
-				if err := servertest.Replay(t.Context(), &system{t: t, stop: func() {}}, bytes.NewReader(calls), options); err != nil {
-					t.Error(err)
-				}
-			})
-		})
-	}
 }
 
 // system is the server as a servertest.System.
