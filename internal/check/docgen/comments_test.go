@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
@@ -16,6 +17,8 @@ var (
 	commitID = regexp.MustCompile(`\b(?:[0-9]+[a-f]|[a-f]+[0-9])[0-9a-f]*\b`)
 	// quoted matches an example in quotation marks.
 	quoted = regexp.MustCompile(`"[^"]*"`)
+	// peerClause matches a clause of work.Peer, which go doc prints, but which looks like the id of a fact.
+	peerClause = regexp.MustCompile(`\bP[1-7]\b`)
 )
 
 // citedDocument matches the key of a document in fsm/SOURCES.md, except those that are also plain words, such as CLI,
@@ -61,8 +64,16 @@ func TestDocCommentsStandAlone(t *testing.T) {
 			}
 			ast.FileExports(exported)
 			ast.Inspect(exported, func(n ast.Node) bool {
-				if comment, ok := n.(*ast.CommentGroup); ok && unexplained(comment.Text()) != "" {
-					t.Errorf("%s, %s: a doc comment cites %s; say it in words", p.Path, f.Name, unexplained(comment.Text()))
+				comment, ok := n.(*ast.CommentGroup)
+				if !ok {
+					return true
+				}
+				text := comment.Text()
+				if strings.HasPrefix(p.Path, "fsm/work") {
+					text = peerClause.ReplaceAllString(text, "")
+				}
+				if id := unexplained(text); id != "" {
+					t.Errorf("%s, %s: a doc comment cites %s; say it in words", p.Path, f.Name, id)
 				}
 				return true
 			})

@@ -16,21 +16,18 @@ import (
 )
 
 // reverse is the README's example.
-func reverse(ctx context.Context, db work.Database, brokers work.Brokers, peer work.Peer) error {
+func reverse(ctx context.Context, db *controlplane.Table, brokers *controlplane.Broker, peer work.Peer) error {
 	worker := work.New(db, brokers, peer) // your database, your log, and your transport
+	worker.SetDeleteLog(brokers.DeleteLog)
 
 	// In the handler of your API:
 	if _, err := worker.Request(ctx, "dr", "orders", link.ReverseAndStart); err != nil {
 		return err
 	}
 
-	// In the background on both clusters, for each topic of a link:
-	for ctx.Err() == nil {
-		if err := worker.Work(ctx, "orders"); err != nil {
-			slog.Debug("orders waits", "why", err)
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	// In the background on both clusters. Copy this loop from the example control plane:
+	// it calls worker.Work for each topic, and warns of lasting errors and of lost records.
+	controlplane.NewLoop(worker, db, brokers.Behind, slog.Default()).Run(ctx)
 	return nil
 }
 
@@ -61,7 +58,7 @@ func TestLifeOfATopic(t *testing.T) {
 		}
 		settle := func(want ...string) {
 			t.Helper()
-			for range 10 {
+			for range 20 { // longer than a slow round
 				time.Sleep(100 * time.Millisecond)
 				synctest.Wait()
 				must(east.Worker.Work(ctx, orders))
