@@ -316,7 +316,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	if r.verb == link.TruncateAndRestore && r.asksPeer() {
 		pacing.Concurrently(verbs, func(v *topicVerb) {
 			if v.err == nil {
-				v.result.Truncated = r.c.truncation(v.ctx, &r.link.Link, v.topic, &v.peer)
+				v.result.Truncated = r.c.truncation(&r.link.Link, v)
 			}
 		})
 	}

@@ -203,6 +203,31 @@ func TestVerbIsAcceptedOnce(t *testing.T) {
 	}
 }
 
+func TestTruncationIsCountedIfTheHostCutsBeforeTheAnswer(t *testing.T) {
+	ends := []int64{7, 3}
+	topics := topicsFunc(func(context.Context, string) (store.TopicInfo, error) {
+		return store.TopicInfo{Exists: true, Partitions: 2, EndOffsets: ends}, nil
+	})
+	cut := func(_ context.Context, e store.WatchEvent) {
+		if e.Topic != "" {
+			ends = []int64{5, 3}
+		}
+	}
+	f := peerB(
+		store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"},
+		store.PeerTopic{Exists: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1, StopOffsets: []int64{5, 3}},
+	)
+	c, _ := standalone(t, store.Options{Topics: topics, Changed: cut}, f)
+	if _, err := c.CreateLink(t.Context(), "L", bidirectional("b"), nil); err != nil {
+		t.Fatal(err)
+	}
+
+	m, err := c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)
+	if got, want := fmt.Sprint(m.Truncated), "[{0 5 2} {1 3 0}]"; err != nil || got != want {
+		t.Errorf("the restore cuts %s, want %s; %v", got, want, err)
+	}
+}
+
 // A topic of the peer that mirrors the topic to be is a cycle of two, be it told by the
 // cluster or by the link.
 func TestMirrorOfAPeersMirror(t *testing.T) {

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -155,12 +154,20 @@ func (t *PeerTopic) shortensRetention(local *TopicInfo, over *Link) bool {
 // A partition that loses its history to the peer's shorter retention is counted whole. A count up to the peer's start
 // would grow with that start, and so be outdated before an operator has accepted it. So is one that shares no offset with
 // the peer below the cut: nothing can show that the peer ever had its records.
-func (c *Cluster) truncation(ctx context.Context, over *Link, topic string, peer *PeerTopic) []link.PartitionTruncation {
-	local, err := c.localTopic(ctx, topic)
+func (c *Cluster) truncation(over *Link, v *topicVerb) []link.PartitionTruncation {
+	local, err := c.localTopic(v.ctx, v.topic)
 	if err != nil {
 		return nil
 	}
-	limits, err := peer.restoreOffsets(topic, &local)
+	for p, end := range v.local.EndOffsets {
+		if topics.OffsetAt(local.EndOffsets, p) < end { // the request is stored, and the host has already cut the log
+			local = v.local
+			break
+		}
+	}
+
+	peer := &v.peer
+	limits, err := peer.restoreOffsets(v.topic, &local)
 	if err != nil || len(local.EndOffsets) > len(limits) || len(local.EndOffsets) == 0 && len(limits) > 0 {
 		return nil
 	}
