@@ -386,13 +386,15 @@ func TestALossHoldsAfterItsAcceptanceAndEndsWithTheTopic(t *testing.T) {
 
 func TestTheCallThatStoresALossReturnsAnError(t *testing.T) {
 	for loss, want := range map[link.LossKind]string{
-		link.LossProved: "has removed records", link.LossSuspected: "may have removed a tombstone", link.LossPassed: "",
+		link.LossProved:    "has removed records",
+		link.LossSuspected: "may have removed a tombstone",
+		link.LossPassed:    "<nil>",
 	} {
 		t.Run(string(loss), func(t *testing.T) {
 			w := mirroring(t)
 			w.west.reportedLoss = loss
 			err := w.west.work()
-			if w.west.row(orders).Loss != loss || (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			if w.west.row(orders).Loss != loss || !strings.Contains(fmt.Sprint(err), want) {
 				w.fatalf("the error is %v, want %q and a stored loss", err, want)
 			}
 			w.must(w.west.work())
