@@ -68,6 +68,7 @@ var allowed = map[string][]string{
 	"fsm":                           {"internal/lib/codes", "internal/lib/taskkeys", "link", looplab},
 	"fsm/internal/explore":          {"link", "fsm"},
 	"fsm/work":                      {"internal/lib/codes", "link", "fsm"},
+	"fsm/work/worktest":             {"link", "fsm", "fsm/work"},
 	"fsm/script":                    {"internal/lib/command", "link", "fsm"},
 	"fsm/fsmtest":                   {"fsm/internal/excerpt", "fsm/internal/observed", "internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
 	"fsm/internal/excerpt":          {},

@@ -1,0 +1,120 @@
+package worktest
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+)
+
+// outcome is a reporter that keeps how a check has ended.
+type outcome struct {
+	failure, skip string
+	hasTimedOut   bool
+}
+
+func (*outcome) Context() context.Context { return context.Background() }
+
+func (o *outcome) Fatalf(format string, args ...any) {
+	o.failure = fmt.Sprintf(format, args...)
+	runtime.Goexit()
+}
+
+func (o *outcome) Skipf(format string, args ...any) {
+	o.skip = fmt.Sprintf(format, args...)
+	runtime.Goexit()
+}
+
+func runCheck(t *testing.T, name string, traits ...string) outcome {
+	return runCheckOn(t, name, func(network Network) (east, west Cluster) { return startServers(network, traits...) })
+}
+
+func runCheckOn(t *testing.T, name string, start func(Network) (east, west Cluster)) (o outcome) {
+	c := checks()[slices.IndexFunc(checks(), func(c check) bool { return c.name == name })]
+	bubble.Test(t, func(*testing.T) {
+		var e env
+		var running sync.WaitGroup
+		east, west := start(e.network.call)
+		running.Go(func() { e.run(&o, c, east, west) })
+		running.Wait()
+		o.hasTimedOut = e.hasTimedOut
+	})
+	return o
+}
+
+func TestRightServersPass(t *testing.T) {
+	designs := [][]string{
+		{"locks-whole-calls", "waits-for-replicas", "retries", "ends-losses"},
+		{"rows-raise-revisions", "quick-replicas", "tiny-batches", "follows-source-start", "ends-losses"},
+		{"only-required-functions", "quick-replicas"},
+		{"one-partition", "tiny-batches"},
+		{"plain"},
+	}
+	for _, traits := range designs[:testsize.Of(3, len(designs))] {
+		t.Run(strings.Join(traits, ","), func(t *testing.T) {
+			lacksFeatures := traits[0] == "one-partition" || traits[0] == "only-required-functions"
+			for _, c := range checks() {
+				if o := runCheck(t, c.name, traits...); o.failure != "" || o.skip != "" && !lacksFeatures {
+					t.Errorf("%s: %s%s", c.name, o.failure, o.skip)
+				}
+			}
+		})
+	}
+}
+
+func TestASkipNamesWhatTheServerLacks(t *testing.T) {
+	for name, want := range map[string]string{
+		"gap": "Cluster.DeleteRecords", "durable-logs": "Cluster.Restart", "prefix": "no prefix",
+		"cut-offsets": "Cluster.Commit", "many-partitions": "Cluster.OnePartition",
+	} {
+		if got := runCheck(t, name, "only-required-functions", "one-partition").skip; !strings.Contains(got, want) {
+			t.Errorf("%s is skipped with %q, want it to name %s", name, got, want)
+		}
+	}
+}
+
+func TestAFailureNamesClauseHarmAndSteps(t *testing.T) {
+	got := runCheck(t, "fence", "fence-early").failure
+	for _, want := range []string{
+		"B27 fence: Fence has returned nil, but", "Harm: a reversal loses acknowledged records",
+		"east: Fence(orders-1 PENDING_MIRROR at revision 2) returns nil",
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the failure lacks %q:\n%s", want, got)
+		}
+	}
+}
+
+func TestAWrongAdapterIsNamed(t *testing.T) {
+	for want, start := range map[string]func(Network) (east, west Cluster){
+		"set Database, Brokers and Peer": func(Network) (east, west Cluster) { return east, west },
+		"Fetch has not used the Network": func(Network) (east, west Cluster) {
+			return startServers(func(_ context.Context, roundTrip func() error) error { return roundTrip() })
+		},
+	} {
+		if got := runCheckOn(t, "copy", start).failure; !strings.Contains(got, want) {
+			t.Errorf("the failure is %q, want it to say %q", got, want)
+		}
+	}
+}
+
+func TestACallThatHangsTimesOut(t *testing.T) {
+	o := runCheckOn(t, "copy", func(network Network) (east, west Cluster) {
+		east, west = startServers(network)
+		east.CreateLog = func(ctx context.Context, _ fsm.Topic, _ int) error {
+			<-ctx.Done()
+			return ctx.Err()
+		}
+		return east, west
+	})
+	if !o.hasTimedOut || !strings.HasPrefix(o.failure, "B6 creation: after 1m0s") {
+		t.Errorf("the outcome is %+v, want a timeout of B6", o)
+	}
+}
