@@ -65,6 +65,7 @@ var plants = []plant{
 	{"fetch-ids-one-way", "old-source-id", "B11"},
 	{"ids-before-records", "replaced-during-fetch", "B11"},
 	{"source-id-after-log", "interrupted-fetch", "B12"},
+	{"source-id-after-log,own-timeout", "interrupted-fetch", "B12"},
 	{"fetch-ignores-shorter", "shorter-source", "B13"},
 	{"local-end-read-last", "concurrent-fetches", "B13"},
 	{"fetch-ignores-rewritten", "rewritten-source", "B14"},

@@ -119,6 +119,7 @@ func (e *env) dropEach(play func(interruption)) {
 // cancelEach plays a case again and again, and cancels its call later each time. A client of a database looks at the
 // context before each statement, so this stands for a crash between two of them.
 func (e *env) cancelEach(play func(interruption)) {
+	var took time.Duration
 	for looks, wasHit := int64(1), true; wasHit && looks <= maxLooks; looks += 1 + looks/12 {
 		play(func(c call) result {
 			e.note("the next call is cancelled at look %d at its context", looks)
@@ -127,9 +128,24 @@ func (e *env) cancelEach(play func(interruption)) {
 
 			counting := &countingContext{Context: ctx, cancel: cancel}
 			counting.looksLeft.Store(looks)
+			began := time.Now()
 			r := c.record(c.invoke(counting))
+			took = time.Since(began)
 			wasHit = ctx.Err() != nil
 			return r
+		})
+	}
+
+	// The looks at a context that the server has derived, as for a timeout, can't be counted.
+	const moments = 2 * delays
+	for i := range time.Duration(moments) {
+		play(func(c call) result {
+			running := c.start()
+			if !running.endsWithin(took * i / moments) {
+				e.note("the call is cancelled")
+				running.cancel()
+			}
+			return running.wait()
 		})
 	}
 }

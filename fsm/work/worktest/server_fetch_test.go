@@ -33,6 +33,12 @@ func (s *server) askSource(ctx context.Context, t fsm.Topic, read func(*serverLo
 
 func (s *server) Fetch(ctx context.Context, t fsm.Topic) (isCaughtUp bool, loss link.LossKind, err error) {
 	defer s.lockCall()()
+	if s.has("own-timeout") {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Second)
+		defer cancel()
+	}
+
 	partitions, err := s.prepareLog(ctx, t)
 	if errors.Is(err, errMissing) && s.has("missing-source-fails") {
 		err = work.Failed(link.MirrorSourceTopicIDChanged)

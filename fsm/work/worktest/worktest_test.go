@@ -54,7 +54,7 @@ func TestRightServersPass(t *testing.T) {
 		{"locks-whole-calls", "waits-for-replicas", "retries", "ends-losses"},
 		{"rows-raise-revisions", "quick-replicas", "tiny-batches", "follows-source-start", "ends-losses"},
 		{"only-required-functions", "quick-replicas"},
-		{"one-partition", "tiny-batches"},
+		{"one-partition", "tiny-batches", "own-timeout"},
 		{"plain"},
 	}
 	for _, traits := range designs[:testsize.Of(3, len(designs))] {
