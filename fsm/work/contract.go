@@ -178,7 +178,8 @@ type Brokers interface {
 	//
 	// B29 copy anew: Truncate empties a partition that retention or compaction has changed, so that Fetch copies it
 	// from the source's start. Such a partition may lack old records that the source has, or start beyond the offset.
-	// In a compacted topic, a record that is cut off may have replaced an earlier one.
+	// In a compacted topic, a record that is cut off may have replaced an earlier one. If the source keeps less
+	// history, the partition loses its records before the source's start for good.
 	//
 	// B30 cut offsets: Truncate lowers the consumer offsets that are beyond the offsets.
 	Truncate(ctx context.Context, t fsm.Topic, offsets []int64) error

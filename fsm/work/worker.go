@@ -44,7 +44,8 @@ func New(db Database, brokers Brokers, peer Peer) *Worker {
 // Request [link.TruncateAndRestore] on the cluster of the former source topic, and every other verb on that of the mirror
 // topic. A promotion and a failover leave the source topic writable too, so stop its producers yourself. A restore deletes
 // the records that the mirror topic had not copied when it stopped. It has no dry run: to count those records first,
-// subtract the Topic.StopOffsets of the other cluster's [Worker.View] from the ends of your log.
+// subtract the Topic.StopOffsets of the other cluster's [Worker.View] from the ends of your log. That count omits old
+// records: a partition that is copied anew (clause B29 of [Brokers]) also loses those that the other cluster lacks.
 //
 // A restore also affects the restored topic's other mirror topics, as on a third cluster. If one has copied a record
 // that the restore removes, it must become FAILED, and only your Fetch can notice that; see clause B14 of [Brokers].
