@@ -5,12 +5,16 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Halves is the reference [Clusters]: two clusters that consist of [fsm.DeriveMirrorEvent],
 // [fsm.StepMirror], [fsm.StepLink], [fsm.MirrorDuties], logs of record numbers, and a network that can be
 // cut. Make one with [NewHalves]. It is not safe for concurrent use.
+//
+// A side without its half of the link rejects every event of the topic but delete-topic, with no-such-link. After a
+// forced deletion, a mirror topic shows STOPPED until the next [Halves.Advance], and is then an ordinary topic.
 type Halves struct {
 	// Note, unless it is nil, is called with every event, including the messages
 	// between the sides.
@@ -82,6 +86,10 @@ func (h *Halves) Write(to Half) (bool, error) {
 
 // Do implements [Clusters].
 func (h *Halves) Do(at Half, e fsm.Event) (link.Code, error) {
+	if h.link[at].Exists() { // a new half does not inherit the topic of the deleted one
+		h.finishForcedDeletion(at)
+	}
+
 	v := h.apply(at, fsm.MirrorEvent{Name: e})
 	if v.Verdict == fsm.Accept && (e == fsm.EventCreate || e == fsm.EventDeleteTopic) {
 		h.log[at] = nil
@@ -98,6 +106,13 @@ func (h *Halves) Link(at Half, e fsm.Event) (link.Code, error) {
 	return refusal(v), nil
 }
 
+// finishForcedDeletion makes an ordinary topic of a mirror topic that the deletion of its link has stopped.
+func (h *Halves) finishForcedDeletion(at Half) {
+	if h.half[at].Cause == fsm.LinkDeleted {
+		h.apply(at, fsm.MirrorEvent{Name: fsm.EventLinkDeleted})
+	}
+}
+
 func refusal(v fsm.Verdict) link.Code {
 	if v.Accepted() {
 		return ""
@@ -107,7 +122,11 @@ func refusal(v fsm.Verdict) link.Code {
 
 func (h *Halves) apply(at Half, e fsm.MirrorEvent) (v fsm.Verdict) {
 	from := h.half[at].Status
-	h.half[at], v = fsm.StepMirror(h.half[at], h.derive(at, e), h.policy)
+	if h.link[at].Exists() || e.Name == fsm.EventDeleteTopic || e.Name == fsm.EventLinkDeleted {
+		h.half[at], v = fsm.StepMirror(h.half[at], h.derive(at, e), h.policy)
+	} else {
+		v.Outcome = fsm.Outcome{Verdict: fsm.Reject, To: fsm.State(from), Code: codes.NoSuchLink}
+	}
 	h.note(Taken{at, false, e.Name, fsm.State(from), v})
 	return v
 }
@@ -120,7 +139,7 @@ func (h *Halves) note(t Taken) {
 
 func (h *Halves) applyLink(at Half, e fsm.Event) (v fsm.Verdict) {
 	f := h.around & (fsm.Validated | fsm.Force)
-	if s := h.half[at].Status; s != link.MirrorStopped && s != fsm.Absent && s != fsm.Regular {
+	if h.half[at].NeedsLink() {
 		f |= fsm.LiveMirrors
 	}
 	from := fsm.State(fsm.DisplayLink(h.link[at]))
@@ -134,6 +153,12 @@ func (h *Halves) applyLink(at Half, e fsm.Event) (v fsm.Verdict) {
 
 // net reports whether the clusters reach each other.
 func (h *Halves) net() bool { return h.around.Has(fsm.PeerReachable) }
+
+// asksPeer reports whether the duties of a side get answers of the other one. A paused or failed half asks nothing.
+func (h *Halves) asksPeer(at Half) bool {
+	shown := fsm.DisplayLink(h.link[at])
+	return h.net() && (shown == link.LinkActive || shown == link.LinkUnavailable)
+}
 
 // derive completes an event of a side by what that knows of itself and, if the network works, of the other one.
 func (h *Halves) derive(at Half, e fsm.MirrorEvent) fsm.MirrorEvent {
@@ -157,10 +182,10 @@ func (h *Halves) derive(at Half, e fsm.MirrorEvent) fsm.MirrorEvent {
 	return fsm.DeriveMirrorEvent(e, h.half[at], h.link[at], config, seen)
 }
 
-// peerOf returns the topic that the other side answers with. Without its half, a STOPPED topic is an ordinary one.
+// peerOf returns the topic that the other side answers with. A forced deletion counts as finished.
 func (h *Halves) peerOf(at Half) fsm.MirrorState {
 	peer := h.half[1-at]
-	if peer.Status == link.MirrorStopped && !h.link[1-at].Exists() {
+	if peer.Cause == fsm.LinkDeleted {
 		peer.Status = fsm.Regular
 	}
 	return peer
@@ -169,7 +194,7 @@ func (h *Halves) peerOf(at Half) fsm.MirrorState {
 // obstacle returns why the reversal or the restore of a side waits, although the network works.
 func (h *Halves) obstacle(at Half) link.TaskErrorCode {
 	s := h.half[at]
-	reverses := s.Status != link.MirrorPendingMirror && (s.Verb == fsm.ReversingToStart || s.Verb == fsm.ReversingToPause)
+	reverses := isReversingMirror(s)
 	restores := s.Status == link.MirrorPendingSetupForRestore
 
 	switch {
@@ -179,8 +204,15 @@ func (h *Halves) obstacle(at Half) link.TaskErrorCode {
 		return link.TaskRemoteMirrorNotFound
 	case reverses && s.Status == link.MirrorPendingStopped && h.around.Has(fsm.GroupActive):
 		return link.TaskConsumerGroupInUse
+	case reverses && fsm.Writable(h.half[1-at].Status) && h.half[1-at].Attempt >= s.Attempt:
+		return link.TaskInvalidRequest // a released source rejects the same reversal
 	}
 	return ""
+}
+
+// isReversingMirror reports whether a topic is the mirror topic of a reversal, and not its source.
+func isReversingMirror(s fsm.MirrorState) bool {
+	return s.Status != link.MirrorPendingMirror && (s.Verb == fsm.ReversingToStart || s.Verb == fsm.ReversingToPause)
 }
 
 // Duties lists the duties of a side, like [fsm.MirrorDuties].
@@ -196,6 +228,9 @@ func (h *Halves) prefix(at Half) bool {
 // Advance implements [Clusters].
 func (h *Halves) Advance() (bool, error) {
 	before := h.digest()
+	h.finishForcedDeletion(Left)
+	h.finishForcedDeletion(Right)
+
 	for _, at := range []Half{Left, Right} {
 		if h.link[at].Exists() {
 			e := fsm.EventProbeOK
@@ -205,7 +240,7 @@ func (h *Halves) Advance() (bool, error) {
 			h.applyLink(at, e)
 		}
 		duties := h.Duties(at)
-		if why := h.obstacle(at); len(duties) > 0 && h.net() && why != h.half[at].Transition {
+		if why := h.obstacle(at); len(duties) > 0 && h.asksPeer(at) && why != h.half[at].Transition {
 			h.apply(at, fsm.MirrorEvent{Name: fsm.EventStalled, Transition: why})
 		}
 		for _, d := range duties {
@@ -220,6 +255,10 @@ func (h *Halves) digest() string { return fmt.Sprint(h.half, h.link, h.log) }
 
 // perform does one duty; messages arrive at once or not at all.
 func (h *Halves) perform(at Half, d fsm.Duty) {
+	if d.Kind == fsm.Drain && h.findsFenceEnded(at) {
+		h.apply(at, fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: h.half[at].Attempt})
+		return
+	}
 	if h.half[at].Transition == link.TaskRemoteLinkNotFound && d.Kind != fsm.Fetch && d.Kind != fsm.Fence {
 		return // the verb needs the other half
 	}
@@ -258,14 +297,34 @@ func (h *Halves) perform(at Half, d fsm.Duty) {
 			h.apply(at, e)
 		}
 	case fsm.TellPeerStopped, fsm.TellPeerAborted:
-		e := fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: d.Sequence}
-		if d.Kind == fsm.TellPeerStopped {
-			e.Name, e.Offsets = fsm.EventPeerStopped, d.Offsets
-		}
-		if h.apply(1-at, e).Accepted() {
-			h.apply(at, fsm.MirrorEvent{Name: fsm.EventPeerTold, Sequence: d.Sequence})
+		h.tell(at, d)
+	}
+}
+
+// findsFenceEnded reports whether the last check of a reversal finds that the source is no longer read-only, as after
+// the forced deletion of its half. That check comes when no group is active.
+func (h *Halves) findsFenceEnded(at Half) bool {
+	if !isReversingMirror(h.half[at]) || !h.net() || h.around.Has(fsm.GroupActive) {
+		return false
+	}
+	return !h.derive(at, fsm.MirrorEvent{Name: fsm.EventDrained}).Facts.Has(fsm.PeerReadOnly)
+}
+
+// tell tells the other side how a reversal has ended. That side ignores the message if it has no half. It also ignores
+// any stop but that of its reversal, which may be outdated; it learns of such a stop by [fsm.WaitForPeer].
+func (h *Halves) tell(at Half, d fsm.Duty) {
+	e := fsm.MirrorEvent{Name: fsm.EventPeerAbort, Sequence: d.Sequence}
+	if d.Kind == fsm.TellPeerStopped {
+		e.Name, e.Offsets = fsm.EventPeerStopped, d.Offsets
+	}
+
+	isOtherStop := d.Kind == fsm.TellPeerStopped && d.Sequence != h.half[1-at].Attempt
+	if h.link[1-at].Exists() && !isOtherStop {
+		if v := h.apply(1-at, e); !v.Accepted() {
+			return
 		}
 	}
+	h.apply(at, fsm.MirrorEvent{Name: fsm.EventPeerTold, Sequence: d.Sequence})
 }
 
 // fetch copies all records, or reports that it can't.

@@ -178,16 +178,49 @@ func TestHalvesHaveTheWaysOut(t *testing.T) {
 		"a change of mind":                    withdrawn + "do L truncate-and-restore; settle; expect ACTIVE:STOPPED",
 		"no restore after new records":        withdrawn + "write L; deny L truncate-and-restore written-again",
 	} {
-		t.Run(name, func(t *testing.T) {
-			s, wrong := script.Parse(strings.ReplaceAll(text, "; ", "\n"))
-			if len(wrong) > 0 {
-				t.Fatal(wrong)
-			}
-			for _, policy := range []fsm.Policy{{}, fsm.SafePolicy()} {
-				if err := s.Run(script.NewHalves(policy), nil); err != nil {
-					t.Errorf("under %+v: %v", policy, err)
-				}
-			}
-		})
+		t.Run(name, func(t *testing.T) { runUnderBothPolicies(t, text) })
+	}
+}
+
+func TestHalvesWithADeletedOrPausedLink(t *testing.T) {
+	const (
+		mirrored = "write L; do R create; settle; "
+		promoted = mirrored + "do R promote; settle; "
+		forced   = mirrored + "set force on; link R delete; "
+		reverses = mirrored + "do R reverse-and-start-mirror; "
+	)
+	for name, text := range map[string]string{
+		"no restore":       promoted + "link L delete; deny L truncate-and-restore no-such-link; settle; write L",
+		"no creation":      "link R delete; deny R create no-such-link; expect REGULAR:ABSENT",
+		"no verb":          forced + "deny R failover no-such-link; expect REGULAR:STOPPED",
+		"a deleted topic":  forced + "do R delete-topic; settle; expect REGULAR:ABSENT",
+		"force and step":   forced + "expect REGULAR:STOPPED; write R; step; expect REGULAR:REGULAR",
+		"force and settle": forced + "settle; expect REGULAR:REGULAR",
+		"a new half inherits no topic": forced + "link R create; deny L truncate-and-restore peer-not-stopped; " +
+			"deny R promote not-a-mirror",
+		"a stop needs its link until it is told": reverses + "pass PENDING_MIRROR:STOPPED; " +
+			"deny-link R delete live-mirrors; settle; link R delete",
+		"no reversal ends over a released source": reverses + "pass PENDING_MIRROR:PENDING_STOPPED; " +
+			"set force on; link L delete; link L create; settle; write L; deny-write R; do R pause",
+		"a paused half does not miss the other one": promoted + "do L truncate-and-restore; link L pause; " +
+			"link R delete; settle; deny L failover mid-restore",
+		"a paused half does not follow a failover": reverses + "set group on; settle; link L pause; do R pause; " +
+			"do R failover; settle; deny L failover mid-reverse",
+	} {
+		t.Run(name, func(t *testing.T) { runUnderBothPolicies(t, text) })
+	}
+}
+
+// runUnderBothPolicies runs commands that are separated by semicolons.
+func runUnderBothPolicies(t *testing.T, text string) {
+	t.Helper()
+	s, wrong := script.Parse(strings.ReplaceAll(text, "; ", "\n"))
+	if len(wrong) > 0 {
+		t.Fatal(wrong)
+	}
+	for _, policy := range []fsm.Policy{{}, fsm.SafePolicy()} {
+		if err := s.Run(script.NewHalves(policy), nil); err != nil {
+			t.Errorf("under %+v: %v", policy, err)
+		}
 	}
 }

@@ -69,7 +69,7 @@ var allowed = map[string][]string{
 	"fsm/internal/explore":          {"link", "fsm"},
 	"fsm/work":                      {"internal/lib/codes", "link", "fsm"},
 	"fsm/work/worktest":             {"link", "fsm", "fsm/work"},
-	"fsm/script":                    {"internal/lib/command", "link", "fsm"},
+	"fsm/script":                    {"internal/lib/codes", "internal/lib/command", "link", "fsm"},
 	"fsm/fsmtest":                   {"fsm/internal/excerpt", "fsm/internal/observed", "internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
 	"fsm/internal/excerpt":          {},
 	"fsm/internal/observed":         {"link", "fsm"},
