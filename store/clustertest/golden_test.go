@@ -11,7 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
-// What becomes of topics and links the scripts of fsmtest say, which TestScripts plays. These
+// What becomes of topics and links the scripts of fsmtest say, which drivertest plays. These
 // tests hold what clusters tell besides, by the numbers of the scripts.
 
 func TestG1G2G3G14WhatAMirrorTells(t *testing.T) {
