@@ -305,8 +305,8 @@ func (w *World) applyFault(ctx context.Context, a, request *Action) faultEffect 
 	case isRequest && f.After && (effect.err != nil || f.Do == nil):
 		answer.Fail(cmp.Or(effect.err, ErrFault))
 		effect.err, effect.after = nil, false
-	case errors.Is(effect.err, ErrDropped): // also if only one topic of a verb meets the fault
-		answer.Fail(effect.err)
+	case errors.Is(effect.err, ErrDropped), isRequest && errors.Is(effect.err, answerfault.ErrHTML):
+		answer.Fail(effect.err) // also if only one topic of a verb meets the fault
 	}
 	return effect
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/answerfault"
 )
 
 // ErrDropped is for the Err of a [Fault]: the client gets no answer. A server whose call
@@ -20,6 +21,11 @@ var ErrDropped = errors.New("clustertest: dropped")
 // HTTPStatus returns the Err of a [Fault] that answers with a status from 400 to 599, and with its usual text. The
 // statuses 429 and 503 are retryable, so their answers have the header Retry-After. The error matches [ErrFault].
 func HTTPStatus(status int) error { return (&faultJSON{Status: status}).refusal() }
+
+// HTMLStatus is like [HTTPStatus], but package resttest sends a short HTML page instead of JSON. The API's
+// specification gives the status 429 such a body. The page replaces the whole answer, also if only one topic of a verb
+// meets the fault.
+func HTMLStatus(status int) error { return (&faultJSON{Status: status, HTML: true}).refusal() }
 
 func isErrorStatus(status int) bool { return status >= 400 && status <= 599 }
 
@@ -34,6 +40,7 @@ type faultJSON struct {
 	Status    int    `json:"status,omitempty"`
 	ErrorCode int    `json:"error_code,omitempty"`
 	Message   string `json:"message,omitempty"`
+	HTML      bool   `json:"html,omitempty"`
 	Drop      bool   `json:"drop,omitempty"`
 
 	TaskError   link.TaskErrorCode `json:"task_error,omitempty"`
@@ -61,6 +68,7 @@ type matchJSON struct {
 // string such as "1m30s". Instead of Err there are
 //
 //   - status, for [HTTPStatus], with an error_code and a message to replace the usual ones,
+//   - status with html: true, for [HTMLStatus], which can have a message but no error_code,
 //   - drop: true for [ErrDropped],
 //   - task_error, link_error or mirror_error for the errors of [Code].
 //
@@ -120,9 +128,13 @@ func (f *Fault) UnmarshalJSON(text []byte) error {
 // err returns the Err of a fault.
 func (j *faultJSON) err() (error, error) {
 	var list []error
-	if j.Status != 0 || j.ErrorCode != 0 || j.Message != "" {
+	if j.Status != 0 || j.ErrorCode != 0 || j.Message != "" || j.HTML {
 		if j.Status == 0 {
-			return nil, errors.New("clustertest: the status of a fault is 0; an error_code or a message needs one, such as 429")
+			return nil, errors.New("clustertest: the status of a fault is 0; " +
+				"html, an error_code or a message needs one, such as 429")
+		}
+		if j.HTML && j.ErrorCode != 0 {
+			return nil, errors.New("clustertest: an HTML page has no error_code; remove html or error_code")
 		}
 		if !isErrorStatus(j.Status) {
 			return nil, fmt.Errorf("clustertest: the status of a fault is %d, which is no error", j.Status)
@@ -154,6 +166,9 @@ func (j *faultJSON) err() (error, error) {
 func (j *faultJSON) refusal() *store.Refusal {
 	r := &store.Refusal{Kind: ErrFault, Status: j.Status, Code: j.ErrorCode, Message: j.Message}
 	r.Retryable = j.Status == 429 || j.Status == 503
+	if j.HTML {
+		r.Cause = answerfault.ErrHTML
+	}
 	if r.Code == 0 {
 		r.Code = j.Status
 	}
@@ -190,6 +205,10 @@ func (f Fault) MarshalJSON() ([]byte, error) {
 	case f.Err == nil, coded != codeError{}:
 	case errors.Is(f.Err, ErrDropped):
 		j.Drop = true
+	case errors.Is(f.Err, answerfault.ErrHTML):
+		a := store.APIError(f.Err, link.Edition{})
+		j.Status, j.Message = a.Status, a.Body.Message
+		j.HTML = true
 	default:
 		a := store.APIError(f.Err, link.Edition{})
 		j.Status, j.ErrorCode, j.Message = a.Status, a.Body.ErrorCode, a.Body.Message

@@ -4,6 +4,9 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"html"
 	"net"
 	"net/http"
 	"time"
@@ -84,5 +87,17 @@ func awaitAnswer(ctx context.Context) error {
 // errorReply returns the answer of the service to an error.
 func errorReply(err error) store.Reply {
 	a := store.APIError(err, link.Edition{})
-	return store.Reply{Status: a.Status, Body: a.Body.AppendJSON(nil), Err: err, Retryable: a.Retryable}
+	body := a.Body.AppendJSON(nil)
+	if errors.Is(err, answerfault.ErrHTML) {
+		body = fmt.Appendf(nil, errorPage, a.Status, http.StatusText(a.Status), html.EscapeString(a.Body.Message))
+	}
+	return store.Reply{Status: a.Status, Body: body, Err: err, Retryable: a.Retryable}
 }
+
+// errorPage is the format of an error in HTML. Its arguments are the status, the status's name, and the message.
+const errorPage = `<!DOCTYPE html>
+<html lang="en">
+<head><title>%[1]d %[2]s</title></head>
+<body><h1>%[1]d %[2]s</h1><p>%[3]s</p></body>
+</html>
+`

@@ -18,6 +18,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/internal/answerfault"
 	"github.com/clusterlink-go/clusterlink/store/trace"
 )
 
@@ -146,7 +147,8 @@ func (s *server) serve(w http.ResponseWriter, req *http.Request, r link.Route) {
 		Query: req.URL.Query(), Body: body,
 	})
 	if err := awaitAnswer(req.Context()); err != nil {
-		reply = errorReply(err)
+		refuse(w, err)
+		return
 	}
 	if dropped(w, reply.Err) {
 		return
@@ -215,10 +217,16 @@ func refuse(w http.ResponseWriter, err error) {
 	if dropped(w, err) {
 		return
 	}
-	if store.APIError(err, link.Edition{}).Retryable {
+
+	reply := errorReply(err)
+	if reply.Retryable {
 		w.Header().Set("Retry-After", "1")
 	}
-	fail(w, err)
+	contentType := "application/json"
+	if errors.Is(err, answerfault.ErrHTML) {
+		contentType = "text/html; charset=utf-8"
+	}
+	sendAs(w, contentType, reply.Status, reply.Body)
 }
 
 // fail answers as the service does to an error.
@@ -228,8 +236,12 @@ func fail(w http.ResponseWriter, err error) {
 }
 
 func send(w http.ResponseWriter, status int, body []byte) {
+	sendAs(w, "application/json", status, body)
+}
+
+func sendAs(w http.ResponseWriter, contentType string, status int, body []byte) {
 	if len(body) > 0 {
-		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Content-Type", contentType)
 	}
 	w.WriteHeader(status)
 	_, _ = w.Write(body) // it fails if the client is gone

@@ -6,9 +6,13 @@ package answerfault
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 )
+
+// ErrHTML matches the error of a fault that asks for an HTML page instead of JSON.
+var ErrHTML = errors.New("as an HTML page")
 
 // Effect is what faults do to the answer to one request. It is safe for concurrent use.
 type Effect struct {
