@@ -26,7 +26,9 @@ var ownWords = [...]struct {
 	{codes.SourceUnreadable, "The source topic does not exist or the link may not read it."},
 	{codes.TwoCycle, "The source topic is itself a mirror of topic '{topic}'."},
 	{codes.AlreadyStopped, textStopped},
-	{codes.MirrorFailed, "Mirror topic '{topic}' has failed. To mirror its source again, delete it and create it again. A failover makes it writable, but don't restore its source from it without a count: that removes the records that only the source has."},
+	{codes.MirrorFailed, "Mirror topic '{topic}' has failed. To mirror its source again, delete it and create it " +
+		"again. A failover makes it writable, but don't restore its source from it without a dry run: " +
+		"a restore removes the records that only the source has."},
 	{codes.MirrorPaused, "Mirror topic '{topic}' is paused."},
 	{codes.MirrorPending, "Mirror topic '{topic}' is between two states."},
 	{codes.MidReverse, "Mirror topic '{topic}' is being reversed. Pause the mirror topic once it shows why it waits, and then fail it over. On its source, only deleting the link with force helps."},

@@ -57,7 +57,8 @@ const (
 )
 
 // Key describes one config key of a cluster link. Rules use all fields except Doc, Confidence and
-// Source, which explain the key. The caller owns the slices.
+// Source, which explain the key. The keys of [Keys] are copies, with slices that the caller owns. The key of
+// [LookupKey] is shared by the whole process: modify neither it nor its slices.
 type Key struct {
 	// Name is spelled as in the API. A name that ends in "<key>" means every name with
 	// that prefix.

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -99,8 +100,15 @@ func rights(*testing.T, *tree.Tree) string {
 	return table
 }
 
-// mermaid is the drawing of a machine as Markdown shows it, with a legend.
+// mermaid is the drawing of a machine as Markdown shows it, with a legend. A large machine is drawn from the top down
+// and without its events, because its letters would be too small at the width of a page.
 func mermaid(t *fsm.Table) string {
+	const maxLabelledStates = 8
+	if len(t.States()) > maxLabelledStates {
+		drawing := regexp.MustCompile(` : .*`).ReplaceAllString(t.Mermaid(), "")
+		drawing = strings.Replace(drawing, "direction LR", "direction TB", 1)
+		return "```mermaid\n" + drawing + "```\n\nThe tables below have the events and the evidence of each arrow.\n"
+	}
 	return "```mermaid\n" + t.Mermaid() + "```\n\n(o): observed on a real server. (i): inferred by this project. Transitions without a mark are documented.\n"
 }
 
