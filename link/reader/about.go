@@ -49,7 +49,8 @@ func extension(file string) (name, ext string) {
 //   - settings that begin like a JSON object are JSON;
 //   - for .txt, or without an extension, the format follows from the first word, the commands or the settings.
 //
-// "-", the standard input, is CFK if it has lines that begin with apiVersion: and kind:, and otherwise JSON.
+// "-", the standard input, is CFK if it has lines that begin with apiVersion: and kind:. Otherwise it is like a
+// file with the extension .json.
 func FormatOf(file string, data []byte) Format {
 	data = bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark))
 	begins := func(word string) bool { return bytes.HasPrefix(data, []byte(word)) || containsOneOf(data, "\n"+word) }
@@ -59,7 +60,7 @@ func FormatOf(file string, data []byte) Format {
 	case file == "-" && begins("apiVersion:") && begins("kind:"):
 		return CFK
 	case file == "-":
-		return JSON
+		return formatOfJSON(data)
 	case isFenced(data): // copied from a document with its fences
 		return Markdown
 	case !known && ext != "":

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"path/filepath"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/patches"
@@ -30,12 +31,54 @@ func (d *disk) isKustomized() bool {
 	return *d.kustomized
 }
 
+// mayBeKustomized is like [disk.isKustomized] for a folder without a kustomization of its own, but opens no file.
+func (d *disk) mayBeKustomized() bool {
+	if d.kustomized != nil {
+		return *d.kustomized
+	}
+	return patches.KustomizationIn(d.all, path.Join(d.dir, "..")) != ""
+}
+
+// MarkKustomized records what Kustomize may do to a YAML file that was read from this folder. It sets
+// [Context.ChangedBy] for each ClusterLink whose spec the kustomization beside the file may patch, or which it renames
+// although it has no spec.name. In any directory of Kustomize, it sets [Context.NotApplied].
+//
+// MarkKustomized reads only that kustomization and the files that it names. A patch that can't be read may change each
+// link that it selects.
+func (f *Folder) MarkKustomized(file *File) {
+	if f.files == nil {
+		return
+	}
+	d := f.disk(file.name)
+	if d.kustomization == nil {
+		d.kustomization = patches.ReadKustomization(f.files, d.dir)
+	}
+	k := d.kustomization
+	if k == nil && !d.mayBeKustomized() {
+		return
+	}
+
+	(&found{items: file.Items, operations: file.Operations}).markNotApplied("the overlays of Kustomize", 0, 0)
+	if k == nil || !k.MayInclude(filepath.Base(file.name)) {
+		return
+	}
+	for i := range file.Items {
+		if item := &file.Items[i]; item.resource != nil && k.MayChange(item.resource) {
+			item.context.ChangedBy = cmp.Or(item.context.ChangedBy, k.String())
+		}
+	}
+}
+
+// toolFolders are the folders in which tools keep their data and their copies of other projects.
+var toolFolders = []string{".git", ".terraform", ".terragrunt-cache", "node_modules"}
+
 // MarkPatched sets [Context.ChangedBy] for each ClusterLink resource that a kustomization in the repository may patch or
 // rename. The kustomizations in resources of Flux and Argo CD count too, and so does each overlay of ytt that names the
 // kind ClusterLink. The keys of files are paths in the repository.
 //
 // MarkPatched reads all YAML and JSON files of the repository, unless none of the given files has a ClusterLink. A
-// kustomization that it can't parse counts as a patch of each link that it may include.
+// kustomization that it can't parse counts as a patch of each link that it may include. So it also marks links
+// for overlays that are never deployed; [Folder.MarkKustomized] searches nothing.
 //
 // It returns an error if a key is outside the repository, or if the search is incomplete: a folder can't be listed, a file
 // can't be read or has more than 64 MiB, or the repository has more than 200 000 files. It then marks the links for which it

@@ -47,6 +47,8 @@ func FuzzFilesBesideADefinition(f *testing.F) {
 
 		module := reader.ReadFileIn(folder, "main.tf", []byte("resource \"confluent_cluster_link\" \"a\" {\n link_name = var.name\n}\n"), reader.Terraform)
 		resources := reader.ReadFileIn(folder, "links.yaml", []byte(twoResources), reader.CFK)
+		reader.NewFolder(folder).MarkKustomized(resources)
+		reader.MarkOverlays([]*reader.File{resources}, map[string][]byte{"kustomization.yaml": file.Data})
 		if err := reader.MarkPatched(folder, map[string]*reader.File{"links.yaml": resources}); err != nil {
 			t.Fatal(err)
 		}
@@ -56,11 +58,11 @@ func FuzzFilesBesideADefinition(f *testing.F) {
 	})
 }
 
-func TestLockedFolderMayChangeAModule(t *testing.T) {
+func TestLockedFolderMayChangeOnlyItsOwnModule(t *testing.T) {
 	module := []byte("resource \"confluent_cluster_link\" \"a\" {\n link_name = var.name\n}\n")
 	folder := lockedFS{fstest.MapFS{"main.tf": {Data: module}, "a/main.tf": {Data: module}, "terraform.tfvars": {Data: []byte(`name = "a"`)}}}
-	if c := reader.ReadFileIn(folder, "main.tf", module, reader.Terraform).Items[0].Context(); c.UnlistedFolder != "a" || c.ChangedBy != "" {
-		t.Errorf("above the locked folder, got %+v, want only its name", c)
+	if c := reader.ReadFileIn(folder, "main.tf", module, reader.Terraform).Items[0].Context(); c.ChangedBy != "" {
+		t.Errorf("above the locked folder, got %+v, want no change", c)
 	}
 	if c := reader.ReadFileIn(folder, "a/main.tf", module, reader.Terraform).Items[0].Context(); c.ChangedBy != "a/*override.tf" {
 		t.Errorf("in the locked folder, got %+v, want a change by its override files", c)

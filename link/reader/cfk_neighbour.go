@@ -3,7 +3,6 @@ package reader
 import (
 	"cmp"
 	"io/fs"
-	"path"
 	"regexp"
 	"strings"
 
@@ -21,8 +20,8 @@ type catalogue struct {
 	classes        map[[2]string]*document.Node
 	lastNamespace  map[string]string
 	withoutEncoder brokerSet
-	// overlay is the path of a file with an overlay of ytt that may change links.
-	overlay string
+	// hasOverlay is set if a file has an overlay of ytt that may change links.
+	hasOverlay bool
 }
 
 // referredKind matches a text with a resource to which a link may refer.
@@ -68,7 +67,7 @@ func (d *disk) resources() *catalogue {
 		if text := d.unlimited().read(name); text != nil {
 			d.catalogue.add(name, text.Text)
 			if patches.MayOverlayLinks(text.Text) {
-				d.catalogue.overlay = path.Join(d.dir, name)
+				d.catalogue.hasOverlay = true
 			}
 		}
 	}

@@ -268,7 +268,8 @@ func (c *cli) readSettingsFile(a *argument, body *document.Fragment, read func(*
 	if unknown != nil && unknown.From >= firstStandIn {
 		unknown = &document.Fragment{Text: unknown.Text, From: body.From}
 	}
-	if _, _, isOpen := c.script.linesOf(a.value); unknown == nil && isOpen {
+	if name, _, isOpen := c.script.linesOf(a.value); unknown == nil && isOpen {
+		c.context.AllLinesRead = c.script.isOnlyPassed(name)
 		unknown = a.value
 	}
 	if unknown != nil {

@@ -152,6 +152,7 @@ func (s *script) fork(b *budget) *script {
 	run.isDefined, run.isUnknown = s.isDefined, s.isUnknown
 	run.files = maps.Clone(s.files)
 	run.open = maps.Clone(s.open)
+	run.onlyPassed = maps.Clone(s.onlyPassed)
 	run.rewrites = maps.Clone(s.rewrites)
 	run.writtenAt = maps.Clone(s.writtenAt)
 	run.vars = maps.Clone(s.vars)

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -15,13 +16,19 @@ type fileAccess struct {
 	reads, appends, isOptional bool
 	// item is the index of the link that the reading command creates, -1 if there is none.
 	item int
-	// onDisk is the path of the file on the disk whose lines were read, empty if the script has written them.
-	onDisk string
+	// operation is the same for the first operation of that command.
+	operation int
+	// origin is the path under which other commands may have changed the lines that were read. It is empty if the
+	// script has written them, and has passed them to no program.
+	origin string
 }
 
 // recordRead records that the current command, which may create the next link, has read lines of a file.
 func (s *script) recordRead(name string, lines *document.Fragment) {
-	s.accesses = append(s.accesses, &fileAccess{name: name, onDisk: lines.File, reads: true, item: len(s.items)})
+	origin := cmp.Or(s.onlyPassed[name], lines.File)
+	s.accesses = append(s.accesses, &fileAccess{
+		name: name, origin: origin, reads: true, item: len(s.items), operation: len(s.operations),
+	})
 }
 
 // finishAccesses gives a command that has been read the accesses from an index on.
@@ -30,6 +37,9 @@ func (s *script) finishAccesses(cmd *shellCommand, first int) {
 	for _, a := range cmd.accesses {
 		if a.item >= len(s.items) {
 			a.item = -1
+		}
+		if a.operation >= len(s.operations) {
+			a.operation = -1
 		}
 	}
 }
@@ -184,6 +194,7 @@ const cureOtherVersion = "To have it checked, give each version of its files its
 
 // markChangedByCall records that a file of the link may have other lines than those that were read.
 func (i *Item) markChangedByCall(name string) {
+	i.context.AllLinesRead = false
 	if i.unread != "" {
 		return
 	}

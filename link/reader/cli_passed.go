@@ -5,13 +5,14 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 )
 
-// A file on the disk may have other lines by the time that a command uses it. Its lines are checked as they are, but the
-// link gets a [Context.ChangedBy].
+// A file may have other lines by the time that a command uses it. Its lines are checked as they are. The link gets a
+// [Context.ChangedBy] if the script shows an edit, and a [Context.NotApplied] if it only passes the file to a command.
 
 // inspectors are programs that leave a file as it is, and gitQueries the commands of git that do.
 var (
@@ -24,13 +25,30 @@ func (s *script) passFiles(program *document.Fragment, args []*document.Fragment
 	tool := toolOf(program)
 	isRule := s.makefile != nil && (strings.HasSuffix(tool, ":") || s.makefile.byTarget[program.String()] != nil && hasWord(args, ":"))
 	isGitQuery := tool == "git" && len(args) > 0 && slices.Contains(gitQueries, args[0].String())
-	if isRule || isGitQuery || slices.Contains(inspectors, tool) || strings.HasPrefix(tool, "kafka-") || onlyReads(tool) {
-		return
-	}
+	inspects := isGitQuery || slices.Contains(inspectors, tool) || strings.HasPrefix(tool, "kafka-") || onlyReads(tool)
+	edits := editsInPlace.MatchString(tool + " " + joinWords(args))
+
 	for _, w := range args {
 		name := s.pathInArgument(w)
-		s.passedBy[name] = cmp.Or(s.passedBy[name], s.cmd)
+		if s.files[name] != nil && !s.open[name] {
+			s.onlyPassed[name] = name
+		}
+		switch {
+		case edits:
+			s.editedBy[name] = cmp.Or(s.editedBy[name], s.cmd)
+		case !isRule && !inspects:
+			s.passedBy[name] = cmp.Or(s.passedBy[name], s.cmd)
+			s.cmd.passed = append(s.cmd.passed, name)
+		}
 	}
+}
+
+// editsInPlace matches the spellings of sed -i and perl -i that [script.writeFiles] does not follow.
+var editsInPlace = regexp.MustCompile(`^\W*(?i:g?sed|perl)\W* (?:.* )?-[-Enpr]*i`)
+
+// isOnlyPassed reports whether an open file would be wholly known, if no unknown command got it as an argument.
+func (s *script) isOnlyPassed(name string) bool {
+	return s.onlyPassed[name] != "" && s.hiddenBy[slot{name, true}] == nil
 }
 
 // editingTasks matches the modules of Ansible that change or replace a file.
@@ -46,37 +64,73 @@ func (s *script) passToTask(task document.Field) {
 		return
 	}
 	name, _ := s.path(file.Text)
-	s.passedBy[name] = cmp.Or(s.passedBy[name], &shellCommand{words: []*document.Fragment{{Text: []byte(task.Name), From: task.At}}})
+	editor := &shellCommand{words: []*document.Fragment{{Text: []byte(task.Name), From: task.At}}}
+	s.editedBy[name] = cmp.Or(s.editedBy[name], editor)
 }
 
-// markEditedFiles marks the links of the commands whose files a program or make may have changed.
-func (s *script) markEditedFiles(commands []*shellCommand) {
-	for _, cmd := range commands {
+// findEditingCalls records the files that are passed to a function of the script which writes to that parameter.
+func (s *script) findEditingCalls(commands []*shellCommand) {
+	type write struct{ function, file string }
+	writes := map[write]bool{}
+	for cmd, definition := range newCallOrder(commands).functionOf {
 		for _, a := range cmd.accesses {
-			if !a.reads || a.item < 0 || s.items[a.item].unread != "" {
-				continue
+			if !a.reads {
+				writes[write{definition.function, strings.Trim(a.name, "${}")}] = true
 			}
-			c := &s.items[a.item].context
-			c.ChangedBy = cmp.Or(c.ChangedBy, s.editorOf(cmd, a))
+		}
+	}
+
+	for _, cmd := range commands {
+		for i, name := range cmd.passed {
+			if writes[write{cmd.name(), strconv.Itoa(i + 1)}] || writes[write{cmd.name(), "@"}] {
+				s.editedBy[name] = cmp.Or(s.editedBy[name], cmd)
+			}
 		}
 	}
 }
 
-// editorOf names what may have changed a file before a command reads it. The result is empty if nothing may have.
-func (s *script) editorOf(cmd *shellCommand, read *fileAccess) string {
-	if read.onDisk == "" {
-		return ""
+// markEditedFiles marks the links of the commands whose files a program or make may have changed.
+func (s *script) markEditedFiles(commands []*shellCommand) {
+	s.findEditingCalls(commands)
+	for _, cmd := range commands {
+		for _, a := range cmd.accesses {
+			switch {
+			case a.origin == "":
+			case a.item >= 0:
+				item := &s.items[a.item]
+				s.markEditedFile(&item.context, cmd, a.origin, item.unread == "")
+			case a.operation >= 0 && s.operations[a.operation].context.AllLinesRead:
+				s.markEditedFile(&s.operations[a.operation].context, cmd, a.origin, false)
+			}
+		}
+	}
+}
+
+// markEditedFile records what may have changed a file before a command reads it. Unless the request counts as wholly
+// read, an edit needs no [Context.ChangedBy].
+func (s *script) markEditedFile(c *context, cmd *shellCommand, file string, isWhollyRead bool) {
+	mayPrecede := func(other *shellCommand) bool {
+		return other != nil && (other.offset() < cmd.offset() || cmd.runsLater || s.makefile != nil)
+	}
+	name := sourceOf(&document.Fragment{Text: []byte(file)})
+
+	var editor string
+	switch {
+	case mayPrecede(s.editedBy[file]):
+		editor = "the command " + fieldName(s.editedBy[file].name()) + ", which is given " + name + ","
+	case s.makefile != nil && s.isMadeByRule(file):
+		editor = "the rule that makes " + name
+	case mayPrecede(s.passedBy[file]):
+		c.NotApplied = "any edit of " + name + " by the command " + fieldName(s.passedBy[file].name())
+		return
+	default:
+		return
 	}
 
-	name := sourceOf(&document.Fragment{Text: []byte(read.onDisk)})
-	editor := s.passedBy[read.onDisk]
-	switch {
-	case editor != nil && (editor.offset() < cmd.offset() || cmd.runsLater || s.makefile != nil):
-		return "the command " + fieldName(editor.name()) + ", which is given " + name + ","
-	case s.makefile != nil && s.isMadeByRule(read.onDisk):
-		return "the rule that makes " + name
+	c.AllLinesRead = false
+	if isWhollyRead {
+		c.ChangedBy = cmp.Or(c.ChangedBy, editor)
 	}
-	return ""
 }
 
 // isMadeByRule reports whether a file may be a target of the makefile, also through a pattern or a variable.

@@ -69,12 +69,28 @@ type Context struct {
 	// the path in the command, or the script has changed its folder, or has copied a folder over the file.
 	GuessedFile string
 	// ChangedBy is set if a tool may change or drop the request before it is sent, in a way that the reader does not follow.
-	// It names the cause for a message: a template, an overlay of ytt, a command that may edit the config file, or in
-	// Terraform an override file, ignore_changes, or a file for -var-file with another value. After [MarkPatched], it may
-	// be a kustomization. It also applies to the mirror topics in a link's definition.
+	// It names the cause for a message: a template, a command that edits the config file, or in Terraform an override
+	// file, or ignore_changes for all configs. After [Folder.MarkKustomized] or [MarkPatched], it may be a
+	// kustomization. It also applies to the mirror topics in a link's definition.
 	ChangedBy string
-	// UnlistedFolder is, in Terraform, the path of a folder that can't be listed, and so was not searched for the files of
-	// variables that would set ChangedBy.
+	// TopicsChangedBy is like ChangedBy, but only for [Item.MirrorTopics]. [MarkOverlays] sets it.
+	TopicsChangedBy string
+	// NotApplied names, for a message, what arguments or other files might add to the request: the overlays of
+	// Kustomize or ytt, other values for those in terraform.tfvars, or edits by an unknown command.
+	NotApplied string
+	// AllLinesRead is set if a config file counts as partly read only because an unknown command gets it as an
+	// argument. That accounts for one finding with the code defined-elsewhere.
+	AllLinesRead bool
+	// IgnoredConfigs names the configs that Terraform sets only for a new link, because of ignore_changes. They must
+	// not be changed.
+	IgnoredConfigs []string
+	// StatusIgnored is set if the same holds for the status of the mirror topic of an operation. For a link,
+	// IgnoredStates has the indexes of such [Item.MirrorTopics], and must not be changed.
+	StatusIgnored bool
+	IgnoredStates []int
+	// UnlistedFolder is always empty.
+	//
+	// Deprecated: The reader searches no folder for files of variables. See NotApplied.
 	UnlistedFolder string
 	// Links are, for a mirror topic of a Terraform module, the links in all files of the module that have the name
 	// of its link. They must not be changed.
@@ -364,8 +380,8 @@ func (s *script) skip(cmd *shellCommand) {
 		words = words[1:]
 	}
 	if !onlyReads(words[0].String()) {
-		s.mayAddTo(words[1:])
 		s.passFiles(words[0], words[1:])
+		s.mayAddTo(words[1:])
 	}
 }
 
@@ -392,6 +408,16 @@ func (f *found) markChangedBy(cause string, firstItem, firstOperation int) {
 	}
 	for i := firstOperation; i < len(f.operations); i++ {
 		f.operations[i].context.ChangedBy = cmp.Or(f.operations[i].context.ChangedBy, cause)
+	}
+}
+
+// markNotApplied is like [found.markChangedBy] for [Context.NotApplied].
+func (f *found) markNotApplied(what string, firstItem, firstOperation int) {
+	for i := firstItem; i < len(f.items); i++ {
+		f.items[i].context.NotApplied = cmp.Or(f.items[i].context.NotApplied, what)
+	}
+	for i := firstOperation; i < len(f.operations); i++ {
+		f.operations[i].context.NotApplied = cmp.Or(f.operations[i].context.NotApplied, what)
 	}
 }
 

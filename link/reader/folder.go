@@ -5,6 +5,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/patches"
 )
 
 // Folder reads files that refer to other files around them. It searches each directory only once, so many files
@@ -32,16 +34,14 @@ func (f *Folder) ReadFile(file string, data []byte, format Format) *File {
 	return readText(f.disk(file), file, text, format)
 }
 
-// toolFolders are the folders in which tools keep their data and their copies of other projects.
-var toolFolders = []string{".git", ".terraform", ".terragrunt-cache", "node_modules"}
-
 // neighbours has the results of searches in a directory. Each is nil before its first use.
 type neighbours struct {
 	// named maps a file name to the paths of all files with it.
-	named      map[string][]string
-	kustomized *bool
-	catalogue  *catalogue
-	overrides  *overrides
+	named         map[string][]string
+	kustomized    *bool
+	catalogue     *catalogue
+	overrides     *overrides
+	kustomization *patches.Kustomization
 }
 
 // disk returns the files around a script. The folder is that of the script, or has the script at this path.

@@ -19,13 +19,11 @@ func (h *hclReader) embeddedIn(f *found, blocks ...*hclsyntax.Block) {
 		}
 		for _, e := range h.embeddedExpressions(b.Body) {
 			in := &hclReader{h.hclFile, h.scope, &reading{budget: h.budget}}
-			items, operations := len(f.items), len(f.operations)
 			if object, ok := e.(*hclsyntax.ObjectConsExpr); ok {
 				in.manifest(f, object)
 			} else {
 				in.embeddedText(f, in.command(e))
 			}
-			f.markChangedBy(in.inputChangedBy, items, operations)
 		}
 	}
 }

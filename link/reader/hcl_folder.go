@@ -41,10 +41,6 @@ func ReadModules(folder fs.FS, files map[string][]byte) map[string]*File {
 	for name, f := range w.found {
 		for i := range f.items {
 			f.items[i].format = Terraform
-			f.items[i].context.UnlistedFolder = w.unlisted
-		}
-		for i := range f.operations {
-			f.operations[i].context.UnlistedFolder = w.unlisted
 		}
 		all[name] = f.file(name, w.texts[name], document.NewSource(w.texts[name]))
 	}
@@ -82,11 +78,6 @@ type workspace struct {
 	// inDir has the paths of the given files in each directory.
 	inDir map[string][]string
 	dirs  map[string]*directory
-	// shared and spellings have the results of [workspace.sharedVariableFiles] and [workspace.spellingsIn].
-	shared    map[string][]string
-	spellings map[string]map[string]string
-	// unlisted is the [Context.UnlistedFolder] of all results.
-	unlisted string
 	// calls counts the calls of modules that were followed.
 	calls int
 }
@@ -95,7 +86,6 @@ func newWorkspace(folder fs.FS) *workspace {
 	return &workspace{
 		tooLong: map[string]string{}, folder: folder, texts: map[string][]byte{}, found: map[string]*found{},
 		inDir: map[string][]string{}, dirs: map[string]*directory{}, results: map[*hclFile]*found{},
-		shared: map[string][]string{}, spellings: map[string]map[string]string{},
 	}
 }
 
@@ -136,7 +126,7 @@ func (w *workspace) read() {
 	}
 	for _, dir := range roots {
 		if m := w.directory(dir).modules[0]; !called[dir] {
-			w.followCalls(&scope{module: m, values: m.inputs, root: dir}, 0)
+			w.followCalls(rootScope(m, dir), 0)
 		}
 	}
 
@@ -146,9 +136,9 @@ func (w *workspace) read() {
 			scopes, results := d.scopes, w.results
 			if i > 0 { // another example shares its other files with the first module
 				results = map[*hclFile]*found{m.files[0]: w.results[m.files[0]]}
-				scopes = []*scope{{module: m, values: m.inputs, root: m.files[0].name}}
+				scopes = []*scope{rootScope(m, m.files[0].name)}
 			} else if scopes == nil {
-				scopes = []*scope{{module: m, values: m.inputs, root: dir}}
+				scopes = []*scope{rootScope(m, dir)}
 			}
 			for _, s := range scopes {
 				s.read(results, newBudget(disk{}))
@@ -218,7 +208,8 @@ func (w *workspace) followCalls(caller *scope, depth int) {
 		h := &hclReader{c.file, caller, &reading{budget: newBudget(disk{})}}
 		created := h.isCreated(c.Block)
 		s := &scope{module: d.modules[0], optional: caller.optional || !created, number: w.calls, root: caller.root}
-		s.changedBy = cmp.Or(caller.changedBy, caller.overrides.fileOfCall(c.Block), h.inputChangedBy)
+		s.changedBy = cmp.Or(caller.changedBy, caller.overrides.fileOfCall(c.Block))
+		s.notApplied = caller.notApplied
 		if created && !caller.overrides.changes(argumentOf(c.Block, "source")) {
 			s.called, s.values = true, map[string]value{}
 			s.call, s.caller = c.fileBlock, caller
@@ -349,7 +340,7 @@ func (w *workspace) entries(dir string) ([]fs.DirEntry, bool) {
 
 // list returns the paths of the files in a directory with one of the endings, in order.
 func (w *workspace) list(dir string, endings ...string) (names []string) {
-	entries, _ := w.entries(dir) // readOverrides and variableFiles report a directory that can't be listed
+	entries, _ := w.entries(dir) // readOverrides reports a directory that can't be listed
 	for _, e := range entries {
 		if slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(e.Name(), ending) }) {
 			names = append(names, path.Join(dir, e.Name()))

@@ -142,6 +142,7 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 		if name := links.nameOf(h.Name); name != h.Name {
 			h.context.Name = name
 		}
+		h.context.NotApplied = s.notApplied
 		links.checkCreatedOnce(h)
 		if result := results[h.file]; result != nil {
 			result.items = append(result.items, h.Item)
@@ -154,6 +155,7 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 		if result == nil {
 			continue
 		}
+		firstItem, firstOperation := len(result.items), len(result.operations)
 		reader(f, nil).embeddedIn(result, f.blocks("locals")...)
 		for _, b := range f.resources("") {
 			h := reader(f, b)
@@ -161,6 +163,7 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 			h.execs(result, b)
 			h.embeddedIn(result, b)
 			result.markChangedBy(h.changedBy(b), items, operations)
+			h.ignoredChanges(b).markManifests(result.items[items:])
 			result.operations = append(result.operations, misspeltType(b)...)
 			if b.Labels[0] != mirrorResource {
 				continue
@@ -170,6 +173,7 @@ func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 				result.ofInstances = append(result.ofInstances, list...)
 			}
 		}
+		result.markNotApplied(s.notApplied, firstItem, firstOperation)
 	}
 }
 
@@ -247,6 +251,7 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 	t.context.Module = h.scope.root
 	t.context.Optional = optional
 	t.context.ChangedBy = h.changedBy(b)
+	t.context.IgnoredConfigs = h.ignoredChanges(b).configs(t.mode)
 	t.context.place(h.cluster(b, t.LocalCluster))
 	if h.hasCondition(b) { // another resource may exist instead
 		t.context.place("")
@@ -268,20 +273,7 @@ func (h *hclReader) link(b *hclsyntax.Block) half {
 
 // changedBy returns the [Context.ChangedBy] of a resource that has been read.
 func (h *hclReader) changedBy(b *hclsyntax.Block) string {
-	return cmp.Or(h.scope.overrides.fileOf(resourceOf(b)), h.scope.changedBy, h.inputChangedBy, h.ignoredChanges(b))
-}
-
-// plannedField matches the words in ignore_changes for the configs of a link or the status of a mirror topic.
-var plannedField = regexp.MustCompile(`\b(?:all|config|status|manifest|yaml_body)\b`)
-
-// ignoredChanges returns the [Context.ChangedBy] of a resource whose live values Terraform keeps, otherwise "".
-func (h *hclReader) ignoredChanges(b *hclsyntax.Block) string {
-	for _, inner := range b.Body.Blocks {
-		if a := inner.Body.Attributes["ignore_changes"]; inner.Type == "lifecycle" && a != nil && plannedField.MatchString(h.source(a.Expr)) {
-			return "Terraform's ignore_changes"
-		}
-	}
-	return ""
+	return cmp.Or(h.scope.overrides.fileOf(resourceOf(b)), h.scope.changedBy, h.ignoredChanges(b).changedBy())
 }
 
 // cluster returns the [Context.Cluster] of a resource that names its cluster by this id.
@@ -378,6 +370,7 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks, topics t
 		o.context.Links = links.named[o.Link]
 		o.context.Optional = optional
 		o.context.ChangedBy = h.changedBy(b)
+		o.context.StatusIgnored = h.ignoredChanges(b).covers("status")
 		o.context.place(h.cluster(b, cmp.Or(links.values[o.LocalCluster], o.LocalCluster)))
 		o.context.Intended = cmp.Or(links.intended[o.LocalCluster], h.intended(b, n.Get("kafka_cluster").First().Get("id")))
 		h.borrowed.settleOperation(o)

@@ -28,6 +28,8 @@ type scope struct {
 	root string
 	// changedBy is the path of a file that may remove or replace the call, or one that leads to it.
 	changedBy string
+	// notApplied is the [Context.NotApplied] of the root module.
+	notApplied string
 }
 
 // unbound returns the scope without the values of its variables.
@@ -41,8 +43,6 @@ type value struct {
 	scope *scope
 	expr  hclsyntax.Expression
 	node  *document.Node
-	// changedBy is, for an input of a root module, the path of a file of variables that has another value.
-	changedBy string
 }
 
 // maxLocals is the greatest length of a chain of local values that refer to each other.
@@ -70,7 +70,6 @@ func (h *hclReader) lookUp(kind, name string) (v value, certain bool) {
 	}
 	if given, isGiven := h.scope.values[name]; isGiven && (!isDeclared || declared.Body.Attributes["sensitive"] == nil) {
 		given.scope = cmp.Or(given.scope, h.scope.unbound())
-		h.inputChangedBy = cmp.Or(h.inputChangedBy, given.changedBy)
 		return given, true
 	} else if isGiven || isOverridden || !isDeclared || declared.Body.Attributes["default"] == nil {
 		return value{}, false

@@ -41,6 +41,7 @@ func (f *found) plan(root *document.Node) {
 						c := &f.items[len(f.items)-1].context
 						c.ChangedBy = f.disk.overridesAround().fileOf(linkResource + "." + resource.Name)
 						c.Excerpt = c.ChangedBy != ""
+						c.IgnoredConfigs = ignoredChangesInJSON(values).configs(f.items[len(f.items)-1].Request.Mode())
 					}
 				}
 			}

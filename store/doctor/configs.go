@@ -33,12 +33,14 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		p.add(codeWhichCluster, validate.SeverityInfo, item.Name, "", fmt.Sprintf("no listing names its cluster, so it is compared with the definition for cluster %s, where the commands go", assumed),
 			"Add --cluster with the id of the listed cluster.")
 	}
+	existing, unnamed := p.configsOf(item.Name)
+	defined := item
+	item = p.withoutIgnored(defined, existing)
 	for _, name := range []string{prefixKey, prefixCopyKey, startKey} {
 		if value, _ := item.Request.Value(name); text.Unresolved(value) {
 			p.creationWaitsFor[item.Name] = name
 		}
 	}
-	existing, unnamed := p.configsOf(item.Name)
 	if len(existing) == 0 {
 		p.reportUnlistedConfigs(item, unnamed)
 		return true
@@ -66,8 +68,9 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		}
 	}
 
-	whole := validate.Compare(existing, item.Request, nil)
-	p.reportUnwanted(item, existing, slices.DeleteFunc(slices.Concat(whole.Reset, whole.Fixed, withheldResets(item, whole)), isWanted))
+	whole := validate.Compare(existing, defined.Request, nil)
+	resets := slices.Concat(whole.Reset, whole.Fixed, withheldResets(defined, whole))
+	p.reportUnwanted(item, existing, slices.DeleteFunc(resets, isWanted))
 	if !p.checkChanges(item, d, changes) {
 		return false
 	}
@@ -133,8 +136,12 @@ func accompaniesReset(d *validate.Difference, change link.ConfigChange) bool {
 func (p *planner) reportUnlistedConfigs(item *reader.Item, unnamed bool) {
 	command := p.site(p.assumedCluster(item.LocalCluster)).listConfigs(item.Name)
 	if unnamed {
+		cure := "Plan for each link by itself: add" + flag("--link", item.Name)
+		if p.options.OnlyCompare {
+			cure = "Compare each link by itself: list only this link"
+		}
 		p.add(codeNotListed, validate.SeverityInfo, item.Name, "", "several links are listed, and a listing of configs does not name its link, so they are not compared",
-			"Plan for each link by itself: add"+flag("--link", item.Name)+", and name no other listing of configs than the output of: "+command)
+			cure+", and name no other listing of configs than the output of: "+command)
 		return
 	}
 	p.add(codeNotListed, validate.SeverityInfo, item.Name, "", "no listing has the link's configs, so they are not compared", "Add the output of: "+command)

@@ -51,6 +51,8 @@ type wantedMirror struct {
 	optional bool
 	// changedBy is the [reader.Context.ChangedBy] of the definition.
 	changedBy string
+	// statusIgnored is set if the status is wanted only for a new topic.
+	statusIgnored bool
 }
 
 // operatorVerbs has the verb for each state of the Kubernetes operator.
@@ -74,28 +76,47 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 		}
 		p.readOperations(d, f.Operations)
 	}
-	p.reportUnlistedFolders(files)
 	slices.SortStableFunc(d.links, func(a, b *reader.Item) int { return cmp.Compare(creationRank(a), creationRank(b)) })
 	return d
 }
 
-// reportUnlistedFolders adds a warning for each [reader.Context.UnlistedFolder].
-func (p *planner) reportUnlistedFolders(files []*reader.File) {
-	folders := map[string]bool{}
+// reportNotApplied adds one warning with the [reader.Context.NotApplied] of the definitions that may be selected.
+func (p *planner) reportNotApplied(files []*reader.File) {
+	causes := map[string]bool{}
+	add := func(linkName string, c reader.Context) {
+		mayBeSelected := linkName == "" || isExpression(linkName) || p.selectsLink(linkName)
+		if c.NotApplied != "" && c.ChangedBy == "" && mayBeSelected {
+			causes[c.NotApplied] = true
+		}
+	}
 	for _, f := range files {
 		for i := range f.Items {
-			folders[f.Items[i].Context().UnlistedFolder] = true
+			add(f.Items[i].Name, f.Items[i].Context())
 		}
 		for i := range f.Operations {
-			folders[f.Operations[i].Context().UnlistedFolder] = true
+			add(f.Operations[i].Link, f.Operations[i].Context())
 		}
 	}
-	delete(folders, "")
 
-	for _, folder := range slices.Sorted(maps.Keys(folders)) {
-		p.add(codeUnresolved, validate.SeverityWarning, "", "", "a file of variables may have been missed: the folder "+folder+" can't be listed",
-			"Check that Terraform gets no file from there, or pass the output of terraform show -json for a plan.")
+	if len(causes) > 0 {
+		list := strings.Join(slices.Sorted(maps.Keys(causes)), "; ")
+		p.add(codeNotApplied, validate.SeverityWarning, "", "",
+			"the definitions are compared as they are written. Not applied: "+list, cureNotApplied)
 	}
+}
+
+const (
+	finishedDefinition = "the finished definition: the output of kustomize build, of ytt, or of terraform show -json " +
+		"for a plan, which you can pipe to the file name -; or the rendered template or finished config file."
+	cureNotApplied = "If that changes a link or a mirror topic, pass " + finishedDefinition
+)
+
+// cureNameLink returns the hint for a file that does not name its link. Only a plan can select a link.
+func (p *planner) cureNameLink() string {
+	if p.options.OnlyCompare {
+		return "Name the file after its link, as in LINK.properties."
+	}
+	return "Name its link with --link."
 }
 
 // nameFor finds the link's name for a definition without one, such as a file of properties. That is the listed link
@@ -132,7 +153,8 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 		return
 	case item.Name == "":
 		d.unnamed = true
-		p.add(codeWhichLink, validate.SeverityWarning, "", "", "a definition in "+item.File+" does not name its link, so it is not compared", "Name its link with --link.")
+		p.add(codeWhichLink, validate.SeverityWarning, "", "",
+			"a definition in "+item.File+" does not name its link, so it is not compared", p.cureNameLink())
 		return
 	case isExpression(item.Name):
 		d.unnamed = true
@@ -143,12 +165,13 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 
 	d.links = append(d.links, item)
 	prefix, _ := item.Request.Value(prefixKey)
+	c := item.Context()
 	for i, r := range item.MirrorRequests() {
 		r.SourceTopicName = cmp.Or(r.SourceTopicName, strings.TrimPrefix(r.MirrorTopicName, prefix))
 		state := item.MirrorTopics[i].State
 		d.mirrors = append(d.mirrors, &wantedMirror{
 			cluster: item.LocalCluster, link: item.Name, topic: r.MirrorTopicName, owner: item, request: r, status: state, verb: operatorVerbs[state],
-			changedBy: item.Context().ChangedBy,
+			changedBy: cmp.Or(c.ChangedBy, c.TopicsChangedBy), statusIgnored: slices.Contains(c.IgnoredStates, i),
 		})
 	}
 }
@@ -169,11 +192,19 @@ func isPartlyRead(item *reader.Item) bool {
 			return true
 		}
 	}
-	return item.Unread() != "" || slices.ContainsFunc(item.Findings, isAboutUnreadPart)
+	c := item.Context()
+	return item.Unread() != "" && !c.AllLinesRead || hasUnreadPart(item.Findings, c)
 }
 
-func isAboutUnreadPart(f link.Finding) bool {
-	return f.Code == "defined-elsewhere" || f.Code.Malformed()
+// hasUnreadPart reports whether findings show a part that was not read, other than what an unknown command might add.
+func hasUnreadPart(findings []link.Finding, c reader.Context) bool {
+	parts := 0
+	for _, f := range findings {
+		if f.Code == "defined-elsewhere" || f.Code.Malformed() {
+			parts++
+		}
+	}
+	return parts > 1 || parts == 1 && !c.AllLinesRead
 }
 
 // mayBeOverridden reports whether an update may give the link of a definition other configs on the listed cluster. The
@@ -192,7 +223,8 @@ func (p *planner) mayBeOverridden(item *reader.Item, updates []*reader.Operation
 		if o.Link != item.Name && !isExpression(o.Link) || p.matchIDs(half) == identity.Different {
 			continue
 		}
-		if len(o.Changes) == 0 || o.Context().ChangedBy != "" || slices.ContainsFunc(o.Findings, isAboutUnreadPart) || slices.ContainsFunc(o.Changes, differs) {
+		isUnknown := len(o.Changes) == 0 || o.Context().ChangedBy != "" || hasUnreadPart(o.Findings, o.Context())
+		if isUnknown || slices.ContainsFunc(o.Changes, differs) {
 			return true
 		}
 	}
@@ -258,6 +290,7 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 			}
 			last = &wantedMirror{cluster: cluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r, optional: o.Context().Optional}
 			last.changedBy = o.Context().ChangedBy
+			last.statusIgnored = o.Context().StatusIgnored
 			d.mirrors = append(d.mirrors, last)
 		case o.Status != "":
 			for _, t := range o.Names() {
@@ -267,6 +300,7 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 				}
 				last.optional = o.Context().Optional
 				last.changedBy = o.Context().ChangedBy
+				last.statusIgnored = o.Context().StatusIgnored
 				last.status = o.Status
 				last.verb, _ = o.Name.Verb()
 			}
@@ -282,7 +316,7 @@ func (p *planner) planDefinitions(all *definitions) {
 	prefixes := map[string]string{}
 	blocked := map[string]bool{} // links whose mirror topics must wait
 	for _, item := range d.links {
-		prefixes[item.Name], _ = item.Request.Value(prefixKey)
+		prefixes[item.Name] = p.prefixOf(item)
 		exists := p.health[item.Name] != nil // even if only its mirror topics are listed
 		switch {
 		case item.Context().Optional:
@@ -304,9 +338,13 @@ func (p *planner) planDefinitions(all *definitions) {
 		default:
 			blocked[item.Name] = !p.planCreation(item)
 		}
+		if patch := item.Context().TopicsChangedBy; patch != "" && len(item.MirrorTopics) == 0 {
+			p.reportChanged(item.Name, "", "a mirror topic of the link", patch)
+		}
 		if file := item.Context().GuessedFile; file != "" && !p.partlyRead[item.Name] {
 			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", "the wanted configs are from "+file+", which is a guess: the command may get another file",
-				`Check that it is the right file. To be certain, pass that file with --link, or give its path in the script as "$(dirname "$0")/PATH".`)
+				`Check that it is the right file. To be certain, give its path in the script as `+
+					`"$(dirname "$0")/PATH", or pass the file itself. `+p.cureNameLink())
 		}
 	}
 	p.planMirrors(d.mirrors, prefixes, blocked)
@@ -332,8 +370,7 @@ func (p *planner) planDefinitions(all *definitions) {
 func (p *planner) reportChanged(linkName, topic, subject, cause string) {
 	p.add(codeUnresolved, validate.SeverityError, linkName, topic,
 		subject+" is neither created nor changed: "+cause+" may change its definition, and the result was not read",
-		"Save the finished definition outside the repository, and pass that: the rendered template, the finished config file, "+
-			"the manifests as Flux, Argo CD or else Kustomize builds them, or the output of terraform show -json for a plan.")
+		"Pass "+finishedDefinition)
 }
 
 // planMirrors adds the steps that lead to the wanted mirror topics. prefixes has the cluster.link.prefix of each
@@ -414,6 +451,10 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 	}
 
 	switch {
+	case w.statusIgnored && stored != fsm.Absent:
+		if fsm.Goal(stored) != m.goal {
+			p.add(codeNotCompared, validate.SeverityInfo, m.link, m.topic, "the status stays as it is: "+isIgnored, "")
+		}
 	case w.verb == "" && w.status != "" && w.status != string(link.MirrorActive):
 		p.add(codeUnresolved, validate.SeverityWarning, m.link, m.topic, "the mirror topic is not compared: its wanted status is unknown or an expression", cureUnresolved)
 	case fsm.Goal(stored) == m.goal:

@@ -95,6 +95,7 @@ const (
 	codeNotDefined      link.Code = "listed-not-wanted"
 	codeNotCompared     link.Code = "wanted-not-compared"
 	codeUnresolved      link.Code = "wanted-unresolved"
+	codeNotApplied      link.Code = "wanted-not-applied"
 	codeInvalid         link.Code = "wanted-invalid"
 )
 
@@ -133,7 +134,8 @@ var findingCodes = []Code{
 	{string(codeWhichCluster), ofFinding, "it is unknown whether a definition is for the listed cluster", "Add --cluster, and --resolve for an expression or an address; or pass only the definitions of that cluster.", ownRule},
 	{string(codeWhichLink), ofFinding, "a definition does not name its link", "Name it with --link.", ownRule},
 	{string(codeNotDefined), ofFinding, "a link, config or status is in no definition, and stays as it is", "Add it to a definition, or change it yourself.", ownRule},
-	{string(codeNotCompared), ofFinding, "a wanted value can't be compared, because listings hide it", "Set it yourself if it has changed.", ownRule},
+	{string(codeNotCompared), ofFinding, "a wanted value is not compared, because listings hide it or Terraform ignores it", "Set it yourself if it has changed.", ownRule},
 	{string(codeUnresolved), ofFinding, "a definition has an expression instead of a value, or a part that was not read", "Fill in the values; for Terraform, pass the output of terraform show -json for a plan.", ownRule},
+	{string(codeNotApplied), ofFinding, "arguments or other files might change a definition", cureNotApplied, ownRule},
 	{string(codeInvalid), ofFinding, "a wanted value would be rejected, or the tool can't send it", "Correct it: linkctl check shows all problems of a definition.", ownRule},
 }

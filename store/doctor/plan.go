@@ -60,7 +60,8 @@ type Options struct {
 // steps deletes or truncates a topic. A definition has no steps if it may be for another cluster, and neither has a value
 // that is unresolved or invalid. If a part of a link's configs was not read, no step sets a config of that link or creates
 // one of its mirror topics, and a finding reports an error. A definition with a [reader.Context.ChangedBy] has no steps
-// either. To have other files considered, read the definitions with [reader.ReadFileIn], and call [reader.MarkPatched].
+// either. One warning names each [reader.Context.NotApplied], and removes no step. To plan as linkctl does, read the
+// definitions with a [reader.Folder], and call [reader.Folder.MarkKustomized] and [reader.MarkOverlays].
 //
 // The steps for the goal come topic by topic; in an outage the goal is that the topics are writable. A step of a link
 // comes once, with the first topic that needs it. Only [fsm.GoalGone] deletes a topic, and a restore removes
@@ -88,6 +89,7 @@ func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 	p.readLosses()
 
 	p.planDefinitions(defined)
+	p.reportNotApplied(wanted)
 	if goal != "" {
 		p.reach(goal)
 	}

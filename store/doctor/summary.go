@@ -23,7 +23,7 @@ type summary struct {
 	// leftOut has the selected links and topics that have no steps to the goal, which makes the script fail. remarks
 	// are about things that the plan could not compare, leaves unchanged, or leaves to the next plan.
 	leftOut, remarks []*note
-	// warnings are about links and topics that do have steps.
+	// warnings are about what was planned. They change no exit code.
 	warnings []*note
 }
 
@@ -56,7 +56,7 @@ func newSummary(all []*group, findings []Finding) *summary {
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
 			remarks = append(remarks, f)
-		case f.Code == codeDamaged, f.Code == codeSourceAnswers:
+		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeNotApplied:
 			warnings = append(warnings, f)
 		}
 	}
@@ -189,15 +189,16 @@ func (s *summary) header() string {
 		lines = append(lines, "Save this, read it, and run it with sh. It checks the state before each step, stops if a command fails, and can be run again.", "")
 		lines = append(lines, subjects(s.groups)...)
 		lines = append(lines, s.risks()...)
-		add(3, "WARNING:", abouts(s.warnings)...)
 	case len(s.leftOut) == 0:
 		lines = append(lines, "nothing to do, as far as the listings show. This script changes nothing, and fails if the topics are not at the goal.", "")
 		lines = append(lines, subjects(all)...)
 	default:
 		lines = append(lines, "The plan has no steps, and does not reach its goal. This script only says so, and fails.")
+		add(3, "WARNING:", abouts(s.warnings)...)
 		add(3, "LEFT OUT:", abouts(s.leftOut)...)
 		return comment(lines)
 	}
+	add(3, "WARNING:", abouts(s.warnings)...)
 	add(3, "LEFT OUT:", abouts(s.leftOut)...)
 	if len(s.leftOut) > 0 {
 		lines = append(lines, "So the script ends with exit code 1, even if all its steps succeed.")

@@ -29,8 +29,8 @@ type Linter struct {
 	MaxBytes int64
 	// Fill makes [Linter.Read] prepare the check of a script's constants, and of the members of a mirror topic's for_each.
 	Fill bool
-	// SearchRepository makes [Linter.Read] find the files of variables beside a module's folder from any current directory.
-	SearchRepository bool
+	// Overlays makes [Linter.Read] record what Kustomize and ytt may do to the definitions, for a comparison.
+	Overlays bool
 
 	// Edition and LocalCluster override what definitions and configuration files say, unless they are zero.
 	Edition      link.Edition

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"io/fs"
-	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
@@ -27,6 +28,11 @@ func readModules(current fs.FS, docs []*Document) {
 			byRoot[d.root] = append(byRoot[d.root], d)
 		}
 	}
+	for _, c := range callsOf(docs) {
+		if c.called.module != nil && c.caller.root != c.called.root {
+			joinRoots(byRoot, c.caller.root, c.called.root)
+		}
+	}
 
 	for root, group := range byRoot {
 		if !slices.ContainsFunc(group, func(d *Document) bool { return d.Passed == "" }) {
@@ -44,7 +50,7 @@ func readRoot(root string, docs []*Document) {
 	names := make([]string, len(docs))
 	texts := map[string][]byte{}
 	for i, d := range docs {
-		name, _ := filepath.Rel(root, d.Name) // can't fail: root is a beginning of the name
+		name, _ := filepath.Rel(absolute(root), absolute(d.Name)) // can't fail: the file is below the root
 		names[i] = filepath.ToSlash(name)
 		texts[names[i]] = d.module
 	}
@@ -60,77 +66,62 @@ func readRoot(root string, docs []*Document) {
 	}
 }
 
-// rereadModules reads each module again from the top of its repository. A document gets the new result only if that has
-// more doubts. Otherwise the wider view could change which files the module's commands get.
-func rereadModules(docs []*Document) {
-	byRepository := map[string]map[*Document]string{}
+// moduleCall has a file that calls a local module, and a file of that module.
+type moduleCall struct{ caller, called *Document }
+
+// localSource matches the source of a module in a local folder. The group has its path.
+var localSource = regexp.MustCompile(`\bsource\s*=\s*"(\.\.?/[^"\n]*)"`)
+
+// callsOf returns the calls of the modules that are among the documents.
+func callsOf(docs []*Document) (calls []moduleCall) {
+	inFolder := map[string]*Document{}
 	for _, d := range docs {
-		if d.module == nil || d.Err != nil {
+		if d.Format != reader.Terraform || d.Err != nil {
 			continue
 		}
-		var places map[string]string
-		places, d.Err = d.placesInRepositories()
-		for top, name := range places {
-			if byRepository[top] == nil {
-				byRepository[top] = map[*Document]string{}
-			}
-			byRepository[top][d] = name
+		if folder := absolute(filepath.Dir(d.Name)); inFolder[folder] == nil || d.module != nil {
+			inFolder[folder] = d
 		}
 	}
 
-	for _, top := range slices.Sorted(maps.Keys(byRepository)) {
-		names := byRepository[top]
-		if err := Protect("reading", func() { rereadIn(top, names) }); err != nil {
-			for d := range names {
-				d.Err = err
+	for _, d := range docs {
+		for _, source := range localSource.FindAllSubmatch(d.module, -1) {
+			if called := inFolder[absolute(filepath.Join(filepath.Dir(d.Name), string(source[1])))]; called != nil {
+				calls = append(calls, moduleCall{d, called})
 			}
 		}
 	}
+	return calls
 }
 
-func rereadIn(top string, names map[*Document]string) {
-	texts := map[string][]byte{}
-	isSameView := true
-	for d, name := range names {
-		texts[name] = d.module
-		isSameView = isSameView && filepath.Join(d.root, name) == filepath.Clean(d.Name)
-	}
-	if isSameView {
-		return
+// joinRoots moves the documents of two roots to the nearest folder around both, so that they are read together.
+func joinRoots(byRoot map[string][]*Document, a, b string) {
+	root := a
+	for {
+		below, err := filepath.Rel(absolute(root), absolute(b))
+		if err != nil { // no folder is around both
+			return
+		}
+		if first, _, _ := strings.Cut(filepath.ToSlash(below), "/"); first != ".." {
+			break
+		}
+		root = filepath.Join(root, "..")
 	}
 
-	folder, done := openFolder(top)
-	defer done()
-	read := reader.ReadModules(folder, texts)
-	for d, name := range names {
-		if d.Read != nil && hasMoreDoubts(read[name], d.Read) {
-			d.Read, d.root = read[name], top
-		}
+	docs := slices.Concat(byRoot[a], byRoot[b])
+	delete(byRoot, a)
+	delete(byRoot, b)
+	for _, d := range docs {
+		d.root = root
 	}
+	byRoot[root] = append(byRoot[root], docs...)
 }
 
-// hasMoreDoubts reports whether another file may change more definitions of a than of b or, if as many, whether more
-// have a folder that was not searched.
-func hasMoreDoubts(a, b *reader.File) bool {
-	changedA, unlistedA := countDoubts(a)
-	changedB, unlistedB := countDoubts(b)
-	return cmp.Or(changedA-changedB, unlistedA-unlistedB) > 0
-}
-
-func countDoubts(f *reader.File) (changed, unlisted int) {
-	count := func(c reader.Context) {
-		if c.ChangedBy != "" {
-			changed++
-		}
-		if c.UnlistedFolder != "" {
-			unlisted++
-		}
+// absolute returns an absolute path, or the path itself if the current directory is unknown.
+func absolute(name string) string {
+	full, err := filepath.Abs(name)
+	if err != nil {
+		return name
 	}
-	for i := range f.Items {
-		count(f.Items[i].Context())
-	}
-	for i := range f.Operations {
-		count(f.Operations[i].Context())
-	}
-	return changed, unlisted
+	return full
 }

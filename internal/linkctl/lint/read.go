@@ -15,13 +15,15 @@ import (
 // files of directories.
 func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	docs := l.Documents(args)
-	parseAll(docs, l.Fill)
-	if l.SearchRepository {
-		rereadModules(docs)
-	}
+	l.parseAll(docs)
 	collectSecrets(docs)
 
 	around := &surroundings{configs: configs{}, commands: commandsOf(docs), brokers: brokersOf(docs), aboutLinks: map[string]bool{}}
+	if l.Overlays {
+		for _, d := range markOverlays(docs) {
+			around.aboutLinks[d.Dir] = true
+		}
+	}
 	for _, d := range docs {
 		list = append(list, l.definitionsOf(d, around)...)
 		if d.Passed != "" {
@@ -29,6 +31,14 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 		}
 	}
 
+	if len(list) > 0 {
+		for _, c := range callsOf(docs) {
+			if c.caller.Dir != c.called.Dir {
+				around.aboutLinks[c.caller.Dir] = true
+				around.aboutLinks[c.called.Dir] = true
+			}
+		}
+	}
 	for _, arg := range args {
 		if info, err := os.Stat(arg); err == nil && info.IsDir() && !around.aboutLinks[arg] {
 			list = append(list, NewUnreadable(arg, noLinkIn(arg, passed)))
@@ -42,12 +52,12 @@ type surroundings struct {
 	configs  configs
 	commands *commands
 	brokers  brokerFiles
-	// aboutLinks has the directories in which a file defines a link.
+	// aboutLinks has the directories in which a file defines a link, or belongs to its definition.
 	aboutLinks map[string]bool
 }
 
 // parseAll parses the documents that are not skipped.
-func parseAll(docs []*Document, fill bool) {
+func (l *Linter) parseAll(docs []*Document) {
 	current, done := openFolder(".")
 	defer done()
 	readModules(current, docs)
@@ -67,7 +77,12 @@ func parseAll(docs []*Document, fill bool) {
 		files, done := openFolder(root)
 		folder := reader.NewFolder(files)
 		for _, d := range group {
-			d.Err = Protect("reading", func() { d.parse(folder, fill) })
+			d.Err = Protect("reading", func() {
+				d.parse(folder, l.Fill)
+				if l.Overlays && d.Format == reader.CFK && !isPipe(d.Name) {
+					folder.MarkKustomized(d.Read)
+				}
+			})
 		}
 		done()
 	}
@@ -127,7 +142,7 @@ func (d *Document) define() (list []*Definition) {
 	if d.Err == nil {
 		d.Err = Protect("reading", func() {
 			items := d.Read.Items
-			if d.Dir != "" && len(items) == 1 && len(d.Read.Operations) == 0 && len(items[0].Findings) == 1 && items[0].Findings[0].Code == codes.MalformedNoLink {
+			if d.Dir != "" && d.lacksLink() {
 				d.Passed = items[0].Findings[0].Detail
 			}
 			d.findUnfollowed()
@@ -147,4 +162,11 @@ func (d *Document) define() (list []*Definition) {
 		return []*Definition{{Document: d, Kind: Unreadable, Err: d.Err}}
 	}
 	return list
+}
+
+// lacksLink reports whether reading a document has only found that it has no link.
+func (d *Document) lacksLink() bool {
+	items := d.Read.Items
+	return len(items) == 1 && len(d.Read.Operations) == 0 &&
+		len(items[0].Findings) == 1 && items[0].Findings[0].Code == codes.MalformedNoLink
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/patches"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/reader"
 )
@@ -37,6 +38,8 @@ type Document struct {
 	root string
 	// module is the text of a file of Terraform that is read with its module, even if it is skipped.
 	module []byte
+	// patch is the text of a file that may be or name a patch, even if it is skipped. It needs [Linter.Overlays].
+	patch []byte
 	// others are the other files in which values of definitions stand, by their paths. All documents share them.
 	others map[string]*otherFile
 	// operationOrigins are the origins of parts of its operations.
@@ -106,11 +109,14 @@ func (l *Linter) load(d *Document) error {
 	d.brokers = readBrokers(d.Data)
 	d.Format = cmp.Or(l.Input, reader.FormatOf(d.Name, d.Data))
 	if named && d.Format == "" {
-		return errNoFormat
+		return ErrNoFormat
 	}
 
 	if !named && !reader.AboutLinks(d.Name, d.Data, d.Format) {
 		d.Passed = definesNone
+	}
+	if l.Overlays && patches.MayBePatch(filepath.ToSlash(d.Name), d.Data) {
+		d.patch = d.Data
 	}
 	if d.isInModule() {
 		d.module = d.Data
@@ -121,7 +127,9 @@ func (l *Linter) load(d *Document) error {
 	return nil
 }
 
-var errNoFormat = fmt.Errorf("unknown file format; set it with --input %s|%s", join(reader.Formats(), "|"), reader.Markdown)
+// ErrNoFormat is the error of a file whose name and content show no format.
+var ErrNoFormat = fmt.Errorf("unknown file format; set it with --input %s|%s",
+	join(reader.Formats(), "|"), reader.Markdown)
 
 // templateEnding matches the extension of a template, after which only the content may show the format.
 var templateEnding = regexp.MustCompile(`(?i)\.(?:template|tmpl|tpl|tftpl|gotmpl|j2|jinja2?|erb)$`)
@@ -206,7 +214,7 @@ func (l *Linter) readAll(d *Document, r io.Reader) error {
 	case int64(len(data)) <= limit:
 		d.Data = data
 	case l.Input == "" && !mayHaveFormat(d.Name):
-		return errNoFormat
+		return ErrNoFormat
 	default:
 		d.Format = cmp.Or(l.Input, reader.FormatOf(d.Name, nil))
 		d.refuse(limit)

@@ -139,7 +139,7 @@ func (s *search) deployedPaths(dir string) []string {
 	}
 
 	dir = path.Join(".", dir)
-	if s.kustomizationIn(dir) != "" {
+	if KustomizationIn(s.repository, dir) != "" {
 		return []string{dir}
 	}
 	return []string{dir, path.Join(dir, wildcard)}

@@ -2,6 +2,8 @@
 //
 // It applies no patch and evaluates no template. A patch that it can't read may change every link, and a path that it can't
 // read may lead to every file.
+//
+// [Find] searches a repository. [ReadKustomization] and [TopicPatches] search nothing, and are what linkctl uses.
 package patches
 
 import (

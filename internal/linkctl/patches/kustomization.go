@@ -2,6 +2,7 @@ package patches
 
 import (
 	"cmp"
+	"io/fs"
 	"path"
 	"regexp"
 	"slices"
@@ -36,10 +37,11 @@ func isKustomization(text []byte, otherwise bool) bool {
 	return otherwise
 }
 
-// kustomizationIn returns the path of a folder's kustomization, "" if it has none.
-func (s *search) kustomizationIn(dir string) string {
+// KustomizationIn returns the path of a folder's kustomization, "" if it has none.
+func KustomizationIn(folder fs.FS, dir string) string {
 	for _, name := range KustomizationNames() {
-		if file := path.Join(dir, name); s.exists(file) {
+		file := path.Join(dir, name)
+		if _, err := fs.Stat(folder, file); err == nil {
 			return file
 		}
 	}

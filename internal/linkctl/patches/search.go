@@ -103,7 +103,7 @@ func (s *search) addSymlink(name string) {
 
 // addFile adds the includers in a file.
 func (s *search) addFile(file string) {
-	text, err := s.read(file)
+	text, err := readText(s.repository, file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return
@@ -141,9 +141,10 @@ func (s *search) addUnread(file string, paths ...string) {
 	s.add(&includer{file: file, patched: names{wildcard: true}}, paths...)
 }
 
-// read returns the text of a file in UTF-8. Anything but a regular file counts as missing, because reading it could block.
-func (s *search) read(file string) ([]byte, error) {
-	switch info, err := fs.Stat(s.repository, file); {
+// readText returns the text of a file in UTF-8. Anything but a regular file counts as missing, because reading it
+// could block.
+func readText(folder fs.FS, file string) ([]byte, error) {
+	switch info, err := fs.Stat(folder, file); {
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
@@ -152,7 +153,7 @@ func (s *search) read(file string) ([]byte, error) {
 		return nil, fmt.Errorf("%s has more than %d MiB", file, maxFileBytes>>20)
 	}
 
-	data, err := fs.ReadFile(s.repository, file)
+	data, err := fs.ReadFile(folder, file)
 	if err != nil {
 		return nil, err
 	}

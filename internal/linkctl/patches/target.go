@@ -72,8 +72,8 @@ func (s *search) patchedByComponent(dir string) names {
 	}
 	s.components[dir] = names{wildcard: true} // the result in a circle, and if the component can't be read
 
-	file := s.kustomizationIn(dir)
-	text, err := s.read(file)
+	file := KustomizationIn(s.repository, dir)
+	text, err := readText(s.repository, file)
 	if err != nil {
 		return s.components[dir]
 	}
@@ -139,9 +139,9 @@ func (s *search) readPatch(entry *document.Node, dir string) patch {
 	if p, isRead := s.patchFiles[file]; isRead {
 		return p
 	}
-	text, err := s.read(file)
+	text, err := readText(s.repository, file)
 	if template := s.templates[file]; errors.Is(err, fs.ErrNotExist) && template != "" {
-		text, err = s.read(template)
+		text, err = readText(s.repository, template)
 		text = withoutExpressions(text)
 	}
 	if err != nil {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"maps"
-	"os"
 	"strings"
 	"testing"
 )
@@ -95,97 +94,10 @@ func TestCheckJudgesTheLinesOfAYttTemplate(t *testing.T) {
 }
 
 func TestPlanOfAResourceBesideTemplates(t *testing.T) {
-	overlay := func(by string) fileTexts {
-		return fileTexts{"prod.yml": "#@overlay/match by=overlay." + by + "\n---\nspec: {}\n"}
-	}
-	wantStepsUnlessChanged(t, "link.yaml", fileTexts{"link.yaml": aclResource}, map[string]fileTexts{
-		"overlay of links":          overlay(`subset({"kind": "ClusterLink"})`),
-		"overlay in another folder": {"prod/a.yml": "#@overlay/match by=overlay.index(0)\n---\nkind: ClusterLink\n"},
-		"overlay of all":            overlay("all"),
-	}, map[string]fileTexts{
-		"overlay of services": overlay(`subset({"kind": "Service"})`),
+	wantStepsUnlessChanged(t, "link.yaml", fileTexts{"link.yaml": aclResource}, nil, map[string]fileTexts{
 		"other comments":      {"link.yaml": "#@formatter:off\n# @param a\n## @section b\n" + aclResource},
 		"template in a value": {"link.yaml": aclResource + "---\nkind: ConfigMap\ndata:\n  a: |\n    {{ range .Alerts }}\n    #@ end\n"},
 	})
-}
-
-func TestPlanOfAKustomizedResource(t *testing.T) {
-	const own, prod, ofLinks = "base/kustomization.yaml", "overlays/prod/kustomization.yml", "patches:\n- {path: p.yaml, target: {kind: ClusterLink}}\n"
-	const flux, argo = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec: ", "apiVersion: argoproj.io/v1alpha1\nspec:\n  sources: ["
-	const link, base = "resources: [link.yaml]\n", "resources: [../../base]\n"
-	wantStepsUnlessChanged(t, "base/link.yaml", fileTexts{"base/link.yaml": aclResource, own: link}, map[string]fileTexts{
-		"own patch":              {own: link + ofLinks},
-		"overlay":                {prod: base + ofLinks},
-		"two overlays":           {prod: base, "eu/kustomization.yaml": "bases: [../overlays/prod/]\n" + ofLinks},
-		"file of a patch":        {prod: base + "patchesStrategicMerge: [p.yaml]\n", "overlays/prod/p.yaml": "kind: ClusterLink\n"},
-		"missing patch":          {prod: base + "patches: [{path: p.yaml}]\n"},
-		"text of a patch":        {prod: base + "patches: [{patch: 'kind: ClusterLink'}]\n"},
-		"target by name":         {prod: base + "patches: [{path: p.yaml, target: {name: dr}}]\n"},
-		"replacement":            {prod: base + "replacements: [{targets: [{select: {kind: Cluster.*}}]}]\n"},
-		"component":              {prod: base + "components: [../../tls]\n"},
-		"patch in a component":   {prod: base + "components: [../../tls]\n", "tls/kustomization.yaml": ofLinks},
-		"circle of components":   {prod: base + "components: [.]\n"},
-		"hidden overlay":         {".k8s/prod/kustomization.yaml": base + ofLinks},
-		"Flux":                   {"a.yaml": flux + "{path: ./base, patches: [{target: {name: dr}}]}"},
-		"Flux of a folder above": {"a.yaml": flux + "{patches: [{target: {name: dr}}]}"},
-		"Argo CD":                {"a.yaml": argo + "{path: overlays/prod, kustomize: {namePrefix: a-}}]", prod: base},
-		"set of Argo CD":         {"a.yaml": argo + "{path: 'overlays/{{env}}', kustomize: {namePrefix: a-}}]", prod: base},
-		"Argo CD in a chart":     {"a.yaml": "{{- if .Values.a }}\n" + argo + "{repoURL: {{ .Values.url }}, path: base, kustomize: {namePrefix: a-}}]\n{{- end }}\n"},
-		"source of Argo CD":      {"base/.argocd-source.yaml": "kustomize: {namePrefix: a-}"},
-		"variable of Flux":       {"a.yaml": flux + "{path: './${ENV}', patches: [{target: {name: dr}}]}"},
-		"HelmRelease":            {"a.yaml": "spec: {chart: {spec: {chart: ./base}}, postRenderers: [{kustomize: {patches: [{target: {name: dr}}]}}]}"},
-		"template":               {prod + ".j2": base + ofLinks},
-		"prefix of names":        {prod: base + "namePrefix: prod-\n"},
-		"malformed":              {own: "resources: ["},
-		"marked document":        {prod: "# prod\n---\n" + base + ofLinks},
-		"circle of folders":      {own: "resources: [link.yaml, ../overlays/prod]\n", prod: base + ofLinks},
-	}, map[string]fileTexts{
-		"namespace":              {prod: base + "namespace: prod\n"},
-		"other target":           {prod: base + "patches: [{path: p.yaml, target: {kind: Kafka}}]\n"},
-		"other patch":            {prod: base + "patches: [{path: p.yaml}]\n", "overlays/prod/p.yaml": "kind: Kafka\n"},
-		"other link":             {prod: base + "patches: [{path: p.yaml, target: {kind: ClusterLink, name: other}}]\n"},
-		"other component":        {prod: base + "components: [../../tls]\n", "tls/kustomization.yaml": "patches: [{path: p.yaml}]", "tls/p.yaml": "---\nkind: Kafka\n---\n"},
-		"Flux without patches":   {"a.yaml": flux + "{path: ./base}"},
-		"Flux of another folder": {"a.yaml": flux + "{path: ./apps, patches: [{target: {name: dr}}]}"},
-		"other base":             {prod: "resources: [../../other]\n" + ofLinks},
-		"output of a build":      {own: "resources: [source.yaml]\n" + ofLinks},
-	})
-}
-
-func TestPatchIsFoundFromAnyFolder(t *testing.T) {
-	for name, c := range map[string]struct{ from, to, more string }{
-		"absolute path":       {".", "TOP/base", "README"},
-		"from the overlay":    {"prod", "../base/link.yaml", "README"},
-		"within a repository": {"base", "link.yaml", ".git/HEAD"},
-		"from outside":        {t.TempDir(), "TOP/base", ".git/HEAD"},
-		"whole folder":        {t.TempDir(), "TOP/base/..", "README"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			repository(t, fileTexts{
-				"base/link.yaml": aclResource, "base/kustomization.yaml": "resources: [link.yaml]", c.more: "\n",
-				"prod/kustomization.yaml": "resources: [../base]\npatches: [{path: p.yaml, target: {name: dr}}]",
-			})
-			top, err := os.Getwd()
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Chdir(c.from)
-
-			code, out, notes := callWith(listedLink, "plan", "--to", strings.Replace(c.to, "TOP", top, 1), "--cluster", "lkc-west01", "-")
-			if code != exitInvalid || !strings.Contains(notes, "prod/kustomization.yaml may change") {
-				t.Errorf("plan exits with %d, want 1 and the overlay:\n%s%s", code, out, notes)
-			}
-		})
-	}
-}
-
-func TestPlanOfAModuleThatIgnoresChanges(t *testing.T) {
-	ignoring := func(fields string) fileTexts {
-		return fileTexts{"main.tf": moduleWith(aclMap + "\nlifecycle {\nignore_changes = " + fields + "\n}")}
-	}
-	wantStepsUnlessChanged(t, "main.tf", ignoring("[source_kafka_cluster[0].credentials]"), map[string]fileTexts{
-		"all": ignoring("all"), "a config": ignoring(`[config["acl.sync.enable"]]`),
-	}, nil)
 }
 
 func TestCheckMissesNothingInTheOverrideOfAMirrorTopic(t *testing.T) {
@@ -252,32 +164,6 @@ func TestPlanOfAnOverriddenCall(t *testing.T) {
 	}, nil)
 }
 
-func TestPlanOfAModuleWithFilesForVarFile(t *testing.T) {
-	values := "c = " + aclMap + "\nregion = 1\nkey = \"A\"\n"
-	module := "variable \"c\" {}\n" + strings.Replace(moduleWith("var.c"), `"lkc-west01"`, "\"lkc-west01\"\ncredentials {\nkey = var.key\nsecret = var.s\n}", 1)
-	for _, base := range []fileTexts{
-		{"tf/main.tf": module},
-		{"tf/main.tf": "module \"l\" {\nsource = \"./m\"\nc = var.c\n}\n", "tf/m/main.tf": module},
-	} {
-		base["tf/terraform.tfvars"] = values
-		wantStepsUnlessChanged(t, "tf", base, map[string]fileTexts{
-			"hidden":      {"tf/.env/prod.tfvars": "c = {}\n", "tf/.env/backend.tf": "terraform {}\n"},
-			"next folder": {"env/prod.tfvars": "c = {}\n"},
-			"beside":      {"tf/prod.tfvars": "c = {}\n"},
-			"below":       {"tf/envs/prod/terraform.tfvars.json": `{"c": {}}`},
-			"malformed":   {"tf/prod.tfvars": "c = {{ c }}\n"},
-		}, map[string]fileTexts{
-			"same value":     {"tf/prod.tfvars": values},
-			"other variable": {"tf/prod.tfvars": "region = 2\n"},
-			"test":           {"tf/tests/unit.tfvars": "c = {}\n"},
-			"credentials":    {"tf/secrets.tfvars": "key = \"B\"\n"},
-			"next module":    {"net/terraform.tfvars": "c = {}\n", "net/main.tf": "variable \"c\" {}\n"},
-			"example":        {"tf/example.tfvars": "c = {}\n"},
-			"other module":   {"tf/net/terraform.tfvars": "c = {}\n", "tf/net/main.tf": "variable \"c\" {}\n"},
-		})
-	}
-}
-
 func TestPlanOfAResourceInTerraform(t *testing.T) {
 	manifest := func(configs string) fileTexts {
 		return fileTexts{"main.tf": `resource "kubernetes_manifest" "dr" {
@@ -298,14 +184,14 @@ func TestPlanOfAResourceInTerraform(t *testing.T) {
 func TestPlanOfAConfigFileOnTheDisk(t *testing.T) {
 	script := func(commands string) fileTexts { return fileTexts{"run": parts.Replace(commands + "CREATE FILE\n")} }
 	wantStepsUnlessChanged(t, "run", with(script(""), fileTexts{"link.config": aclLines}), map[string]fileTexts{
-		"given to a program":   script("python3 tune.py link.config\n"),
-		"given to a function":  script("off() { echo acl.sync.enable=false >> \"$1\"; }\noff link.config\n"),
-		"edited before a call": {"run": parts.Replace("mk() { CREATE FILE; }\n./tune --in=link.config\nmk\n")},
-		"edited and copied":    script("./tune link.config\ndocker cp link.config west:link.config\n"),
-		"edited and extended":  script("./tune link.config\necho acl.sync.ms=9000 >> link.config\n"),
-		"variable of make":     script("CFG = link.config\n$(CFG):\n\tenvsubst < in > $@\nlink: $(CFG)\n\t"),
-		"target of make":       script("link.config: prod.env\n\tenvsubst < in > $@\nlink: link.config\n\t"),
-		"pattern of make":      script("%.config: %.in\n\tenvsubst < $< > $@\nlink: link.config\n\t"),
+		"given to a function": script("off() { echo acl.sync.enable=false >> \"$1\"; }\noff link.config\n"),
+		"sed in a function":   script("off() { local f=$1; sed -i s/true/false/ \"$f\"; }\noff link.config\n"),
+		"sed after a program": script("./tune link.config\nsed -i s/true/false/ link.config\n"),
+		"sed of make":         script("link:\n\t@sed -i s/true/false/ link.config\n\t"),
+		"perl":                script("perl -pi -e s/true/false/ link.config\n"),
+		"variable of make":    script("CFG = link.config\n$(CFG):\n\tenvsubst < in > $@\nlink: $(CFG)\n\t"),
+		"target of make":      script("link.config: prod.env\n\tenvsubst < in > $@\nlink: link.config\n\t"),
+		"pattern of make":     script("%.config: %.in\n\tenvsubst < $< > $@\nlink: link.config\n\t"),
 	}, map[string]fileTexts{
 		"shown":             script("cat link.config\ngrep acl link.config\nsha256sum link.config\ngit diff link.config\n"),
 		"checked":           script("linkctl check link.config\nkafka-topics --list --command-config link.config\n"),
@@ -348,11 +234,6 @@ func TestMirrorTopicThatMayBeChangedHasNoSteps(t *testing.T) {
 			"a.tf", "mirror failover",
 			fileTexts{"a.tf": resource(`"FAILED_OVER"`)},
 			fileTexts{"override.tf": "resource \"confluent_kafka_mirror_topic\" \"a\" {\nstatus = \"ACTIVE\"\n}\n"},
-		},
-		"var-file": {
-			"a.tf", "mirror failover",
-			fileTexts{"a.tf": resource("var.s"), "terraform.tfvars": `s = "FAILED_OVER"`},
-			fileTexts{"prod.tfvars": `s = "ACTIVE"`},
 		},
 		"script": {"a.sh", "mirror create", fileTexts{"a.sh": mirrorCommand}, fileTexts{"a.sh": "{% if orders %}\n" + mirrorCommand + "\n{% endif %}\n"}},
 	} {

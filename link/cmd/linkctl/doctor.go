@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -58,6 +59,11 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 			return e.fail(err)
 		}
 		w.findings = append(doctor.Examine(w.from), w.findings...)
+		for i := range w.findings {
+			if f := &w.findings[i]; flagOfPlan.MatchString(f.Cure) && !strings.Contains(f.Cure, "linkctl plan") {
+				f.Cure += " Use linkctl plan for that."
+			}
+		}
 		if !slices.Contains(files, lint.StdinName) {
 			for i := range w.findings {
 				w.findings[i].Cure = strings.Replace(w.findings[i].Cure, " --format commands FILE", " --format commands "+shellWords(files), 1)
@@ -74,6 +80,9 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 		return max(w.exitCode(), invalidIf(len(w.steps) > 0))
 	}
 }
+
+// flagOfPlan matches the advice to use a flag that doctor lacks, in a hint that it shares with plan.
+var flagOfPlan = regexp.MustCompile(`\b(?:with|add) --(?:other|accept-loss|unreachable|topic)\b`)
 
 func (w *way) text() string {
 	var b strings.Builder
@@ -236,13 +245,12 @@ func (e *env) way(listings, wanted []string, goal fsm.Goal, cluster string, o *d
 		return nil, fmt.Errorf("the listing is of cluster %s, not of %s", from.LocalCluster, cluster)
 	}
 	from.LocalCluster = cmp.Or(from.LocalCluster, cluster)
-	definitions, gaps, err := e.wanted(wanted)
+	definitions, err := e.wanted(wanted)
 	if err != nil {
 		return nil, err
 	}
 	w := &way{from: from, wanted: definitions}
 	w.steps, w.findings = doctor.Plan(from, definitions, goal, o)
-	w.findings = append(w.findings, gaps...)
 	w.noteConditions()
 
 	secrets := lint.SecretsOf(definitions)
@@ -329,31 +337,35 @@ func definesLink(file string, data []byte) bool {
 }
 
 // wanted reads the files with the wanted definitions. It returns an error if a file can't be
-// read completely. Gaps has a warning for each incomplete search for patches.
-func (e *env) wanted(names []string) (files []*reader.File, gaps []doctor.Finding, err error) {
+// read completely.
+func (e *env) wanted(names []string) (files []*reader.File, err error) {
 	linter := e.linter()
-	linter.SearchRepository = true
+	linter.Overlays = true
 	list, _ := linter.Read(names)
 	for _, d := range list {
 		switch {
+		case errors.Is(d.Err, lint.ErrNoFormat):
+			return nil, fmt.Errorf("%s: unknown file format. %s", d.Name, cureFormat)
 		case d.Err != nil:
-			return nil, nil, fmt.Errorf("%s: %w", d.Name, d.Err)
+			return nil, fmt.Errorf("%s: %w", d.Name, d.Err)
 		case d.Defines() && !d.Legible():
+			for i := range d.Item.Findings {
+				if f := &d.Item.Findings[i]; f.Code == codes.MalformedNoLink {
+					f.Cure = cmp.Or(f.Cure, cureFormat)
+				}
+			}
 			e.dropped(d)
-			return nil, nil, fmt.Errorf("%s: can't be read completely; see the messages above", d.Name)
+			return nil, fmt.Errorf("%s: can't be read completely; see the messages above", d.Name)
 		case !slices.Contains(files, d.Read):
 			files = append(files, d.Read)
 		}
 	}
-	for _, err := range lint.MarkPatched(list) {
-		gaps = append(gaps, doctor.Finding{
-			Severity: validate.SeverityWarning, Code: "wanted-unresolved",
-			Text: "a patch of Kustomize may have been missed: " + clean(err.Error()),
-			Cure: "Check that no patch of a link is there, or save the finished definition outside the repository, and pass that.",
-		})
-	}
-	return files, gaps, nil
+	return files, nil
 }
+
+// cureFormat replaces the hints about --input, which plan and doctor lack.
+const cureFormat = "Pass a file that defines a link, with the extension of its format: " +
+	".json, .properties, .yaml, .tf, .sh or .md."
 
 // combine joins the findings that differ only in their topic, so that the text of an outage is as long
 // for a thousand topics as for one. A command in the hint names the first.

@@ -106,8 +106,12 @@ Comparing definitions with existing links:
   - If a part of a link's configs was not read, no step sets a config of that link or
     creates one of its mirror topics, and the exit code is 1. The unread part may override
     the rest. linkctl check shows which part it is. Existing topics still get their verbs.
-  - A link or mirror topic gets no step if a template, a patch or another file may change
-    its own definition. The exit code is 1.
+  - A link or mirror topic gets no step if a template, an override file, an edit of the
+    config file or the kustomization in its own folder may change it. Nor do mirrorTopics
+    that a patch among the passed files names. The exit code is 1.
+  - Nothing is searched. What other overlays, -var-file or an unknown command might add
+    gets one warning, which changes no exit code. Pass the finished definition to be sure.
+  - A config or status in Terraform's ignore_changes gets no step if its link or topic exists.
   - A link or mirror topic that a script creates under a condition gets its steps, and a
     warning. There is no warning if the condition is an earlier exit. Each target of a
     Makefile counts as wanted.

@@ -23,18 +23,6 @@ type ignoreRule struct {
 	keep, dirs bool
 }
 
-// RepositoryOf returns the top folder of the Git repository that contains an absolute directory, empty if there is none.
-func RepositoryOf(dir string) string {
-	for at := dir; ; at = filepath.Dir(at) {
-		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
-			return at
-		}
-		if filepath.Dir(at) == at {
-			return ""
-		}
-	}
-}
-
 // ignoresAbove reads the .gitignore files of the repository that dir is in, from
 // its root to the directory above dir. Outside a repository there are none.
 func ignoresAbove(dir string) gitIgnores {
@@ -42,9 +30,14 @@ func ignoresAbove(dir string) gitIgnores {
 	if err != nil {
 		return nil
 	}
-	top := RepositoryOf(abs)
 	var above []string
-	for at := abs; top != "" && at != top; at = filepath.Dir(at) {
+	for at := abs; ; at = filepath.Dir(at) {
+		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
+			break
+		}
+		if filepath.Dir(at) == at {
+			return nil
+		}
 		above = append(above, filepath.Dir(at))
 	}
 	var list gitIgnores

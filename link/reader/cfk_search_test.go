@@ -1,12 +1,12 @@
-package main
+package reader_test
 
 import (
-	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
+	"io/fs"
 	"strings"
 	"testing"
+	"testing/fstest"
+
+	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 const (
@@ -16,14 +16,49 @@ const (
 	fluxPatch    = "  patches: [{target: {name: dr}}]\n"
 )
 
-func kustomizedLink() fileTexts {
-	return fileTexts{"base/link.yaml": aclResource, "base/kustomization.yaml": "resources: [link.yaml]\n"}
+// fileTexts has the texts of files by their paths.
+type fileTexts = map[string]string
+
+const baseResource = "kind: ClusterLink\nmetadata: {name: dr}\nspec: {}\n"
+
+// baseWith returns a repository with a link in a base of Kustomize, and with more files.
+func baseWith(more fileTexts) fstest.MapFS {
+	repository := fstest.MapFS{
+		"base/link.yaml":          {Data: []byte(baseResource)},
+		"base/kustomization.yaml": {Data: []byte("resources: [link.yaml]\n")},
+	}
+	for name, text := range more {
+		repository[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	return repository
 }
 
-func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
+func wantMark(t *testing.T, repository fs.FS, file string, want bool) {
+	t.Helper()
+	f := reader.ReadFile(file, []byte(baseResource), reader.CFK)
+	if err := reader.MarkPatched(repository, map[string]*reader.File{file: f}); err != nil {
+		t.Fatal(err)
+	}
+	if by := f.Items[0].Context().ChangedBy; (by != "") != want {
+		t.Errorf("the link is changed by %q, want a change: %t", by, want)
+	}
+}
+
+// wantMarks checks the link of [baseWith] beside each set of files.
+func wantMarks(t *testing.T, changing, harmless map[string]fileTexts) {
+	t.Helper()
+	for name, more := range changing {
+		t.Run(name, func(t *testing.T) { wantMark(t, baseWith(more), "base/link.yaml", true) })
+	}
+	for name, more := range harmless {
+		t.Run(name, func(t *testing.T) { wantMark(t, baseWith(more), "base/link.yaml", false) })
+	}
+}
+
+func TestMarkPatchedBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
 	const plain, template = "prod/kustomization.yaml", "prod/kustomization.yaml.j2"
 	const base, own = "resources:\n- ../base\n", "resources:\n- web.yaml\n"
-	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
+	wantMarks(t, map[string]fileTexts{
 		"condition":           {template: base + "{% if dr %}\n" + patchOfLink + "{% endif %}\n"},
 		"first branch":        {template: base + "{{ if .dr }}\n" + patchOfLink + "{{ else }}\n" + patchOfKafka + "{{ end }}\n"},
 		"inserted patches":    {template: base + "patches:\n  {{ patches | to_yaml }}\n"},
@@ -67,11 +102,11 @@ func TestPlanBesideAKustomizationThatIsNotPlainYAML(t *testing.T) {
 	})
 }
 
-func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
+func TestMarkPatchedBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 	const argo = "apiVersion: argoproj.io/v1alpha1\nspec:\n  source:\n    path: base\n    kustomize:\n"
 	const ofFlux = "patches:\n- target: {kind: Kustomization}\n  patch: |\n    spec: {patches: [{patch: x, target: {kind: KIND}}]}\n"
 	padding := strings.Repeat("#"+strings.Repeat("x", 1022)+"\n", 1100)
-	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
+	wantMarks(t, map[string]fileTexts{
 		"long file":           {"a.yaml": padding + "---\n" + fluxOfBase + fluxPatch},
 		"long document":       {"a.yaml": fluxOfBase + padding[:1<<18] + fluxPatch},
 		"UTF-16":              {"a.yaml": "\xff\xfe" + strings.Join(strings.Split(fluxOfBase+fluxPatch, ""), "\x00") + "\x00"},
@@ -102,7 +137,7 @@ func TestPlanBesideADeploymentThatIsNotPlainYAML(t *testing.T) {
 	})
 }
 
-func TestPlanBesideAPatchOfADeployment(t *testing.T) {
+func TestMarkPatchedBesideAPatchOfADeployment(t *testing.T) {
 	const argo = "spec: {source: {repoURL: a, path: base}}\n"
 	fluxOfWeb := strings.Replace(fluxOfBase, "base", "web", 1)
 	edit := func(deployment, name, patch string) fileTexts {
@@ -111,7 +146,7 @@ func TestPlanBesideAPatchOfADeployment(t *testing.T) {
 			"prod/kustomization.yaml": "resources: [a.yaml]\npatches: [{target: {name: " + name + "}, patch: '" + patch + "'}]\n",
 		}
 	}
-	wantStepsUnlessChanged(t, "base", kustomizedLink(), map[string]fileTexts{
+	wantMarks(t, map[string]fileTexts{
 		"folder":        edit(fluxOfWeb+fluxPatch, "apps", "[{op: replace, path: /spec/path, value: ./base}]"),
 		"merged folder": edit(fluxOfWeb+fluxPatch, "a.*", "{kind: Kustomization, spec: {path: ./base}}"),
 		"prefix":        edit(fluxOfBase, "apps", "[{op: add, path: /spec/namePrefix, value: a-}]"),
@@ -126,117 +161,90 @@ func TestPlanBesideAPatchOfADeployment(t *testing.T) {
 	})
 }
 
-func TestPatchIsFoundAroundASubmodule(t *testing.T) {
-	base := with(kustomizedLink(), fileTexts{".git/HEAD": "\n", ".gitmodules": "\n", "base/.git": "gitdir: ../.git/modules/base\n"})
-	wantStepsUnlessChanged(t, "base", base, map[string]fileTexts{"overlay": {"prod/kustomization.yaml": "resources: [../base]\n" + patchOfLink}}, nil)
-}
-
-// symlinkIn makes a symbolic link below the current directory, for which TOP stands in the target.
-func symlinkIn(t *testing.T, name, target string) {
-	t.Helper()
-	top, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(strings.Replace(target, "TOP", top, 1), name); err != nil {
-		t.Skipf("no symbolic links: %v", err)
-	}
-}
-
-func TestPatchIsFoundBehindASymbolicLink(t *testing.T) {
-	for name, c := range map[string]struct{ target, resource, passed string }{
-		"folder":            {"../base", "shared", "base"},
-		"file":              {"../base/link.yaml", "shared", "base"},
-		"within a path":     {"..", "shared/base", "base"},
-		"absolute":          {"TOP/base", "shared", "base"},
-		"passed through it": {"../base", "../base", "prod/shared/link.yaml"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			liveLink(t, with(kustomizedLink(), fileTexts{"prod/kustomization.yaml": "resources: [circle, " + c.resource + "]\n" + patchOfLink}))
-			symlinkIn(t, "prod/shared", c.target)
-			symlinkIn(t, "prod/circle", "circle")
-			wantNoSteps(t, c.passed)
-		})
-	}
-	t.Run("in a folder of Flux", func(t *testing.T) {
-		liveLink(t, fileTexts{"link.yaml": aclResource, "base/a.yaml": fluxOfBase + fluxPatch})
-		wantSteps(t, "link.yaml")
-		symlinkIn(t, "base/dr.yaml", "../link.yaml")
-		wantNoSteps(t, "link.yaml")
+func TestMarkPatchedFollowsKustomizations(t *testing.T) {
+	const own, prod, ofLinks = "base/kustomization.yaml", "overlays/prod/kustomization.yml", "patches:\n- {path: p.yaml, target: {kind: ClusterLink}}\n"
+	const flux, argo = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nspec: ", "apiVersion: argoproj.io/v1alpha1\nspec:\n  sources: ["
+	const link, base = "resources: [link.yaml]\n", "resources: [../../base]\n"
+	wantMarks(t, map[string]fileTexts{
+		"own patch":              {own: link + ofLinks},
+		"overlay":                {prod: base + ofLinks},
+		"two overlays":           {prod: base, "eu/kustomization.yaml": "bases: [../overlays/prod/]\n" + ofLinks},
+		"file of a patch":        {prod: base + "patchesStrategicMerge: [p.yaml]\n", "overlays/prod/p.yaml": "kind: ClusterLink\n"},
+		"missing patch":          {prod: base + "patches: [{path: p.yaml}]\n"},
+		"text of a patch":        {prod: base + "patches: [{patch: 'kind: ClusterLink'}]\n"},
+		"target by name":         {prod: base + "patches: [{path: p.yaml, target: {name: dr}}]\n"},
+		"replacement":            {prod: base + "replacements: [{targets: [{select: {kind: Cluster.*}}]}]\n"},
+		"component":              {prod: base + "components: [../../tls]\n"},
+		"patch in a component":   {prod: base + "components: [../../tls]\n", "tls/kustomization.yaml": ofLinks},
+		"circle of components":   {prod: base + "components: [.]\n"},
+		"hidden overlay":         {".k8s/prod/kustomization.yaml": base + ofLinks},
+		"Flux":                   {"a.yaml": flux + "{path: ./base, patches: [{target: {name: dr}}]}"},
+		"Flux of a folder above": {"a.yaml": flux + "{patches: [{target: {name: dr}}]}"},
+		"Argo CD":                {"a.yaml": argo + "{path: overlays/prod, kustomize: {namePrefix: a-}}]", prod: base},
+		"set of Argo CD":         {"a.yaml": argo + "{path: 'overlays/{{env}}', kustomize: {namePrefix: a-}}]", prod: base},
+		"Argo CD in a chart":     {"a.yaml": "{{- if .Values.a }}\n" + argo + "{repoURL: {{ .Values.url }}, path: base, kustomize: {namePrefix: a-}}]\n{{- end }}\n"},
+		"source of Argo CD":      {"base/.argocd-source.yaml": "kustomize: {namePrefix: a-}"},
+		"variable of Flux":       {"a.yaml": flux + "{path: './${ENV}', patches: [{target: {name: dr}}]}"},
+		"HelmRelease":            {"a.yaml": "spec: {chart: {spec: {chart: ./base}}, postRenderers: [{kustomize: {patches: [{target: {name: dr}}]}}]}"},
+		"template":               {prod + ".j2": base + ofLinks},
+		"prefix of names":        {prod: base + "namePrefix: prod-\n"},
+		"malformed":              {own: "resources: ["},
+		"marked document":        {prod: "# prod\n---\n" + base + ofLinks},
+		"circle of folders":      {own: "resources: [link.yaml, ../overlays/prod]\n", prod: base + ofLinks},
+	}, map[string]fileTexts{
+		"namespace":              {prod: base + "namespace: prod\n"},
+		"other target":           {prod: base + "patches: [{path: p.yaml, target: {kind: Kafka}}]\n"},
+		"other patch":            {prod: base + "patches: [{path: p.yaml}]\n", "overlays/prod/p.yaml": "kind: Kafka\n"},
+		"other link":             {prod: base + "patches: [{path: p.yaml, target: {kind: ClusterLink, name: other}}]\n"},
+		"other component":        {prod: base + "components: [../../tls]\n", "tls/kustomization.yaml": "patches: [{path: p.yaml}]", "tls/p.yaml": "---\nkind: Kafka\n---\n"},
+		"Flux without patches":   {"a.yaml": flux + "{path: ./base}"},
+		"Flux of another folder": {"a.yaml": flux + "{path: ./apps, patches: [{target: {name: dr}}]}"},
+		"other base":             {prod: "resources: [../../other]\n" + ofLinks},
+		"output of a build":      {own: "resources: [source.yaml]\n" + ofLinks},
 	})
 }
 
-func TestPlanNamesAFileThatWasNotSearched(t *testing.T) {
-	liveLink(t, with(kustomizedLink(), fileTexts{"dump.yaml": "a: b\n"}))
-	if err := os.Truncate("dump.yaml", 64<<20+1); err != nil {
-		t.Fatal(err)
+func TestMarkPatchedBesideAnOverlayOfYtt(t *testing.T) {
+	overlay := func(by string) fileTexts {
+		return fileTexts{"prod.yml": "#@overlay/match by=overlay." + by + "\n---\nspec: {}\n"}
 	}
-	code, out, _ := call("plan", "--format", "json", "--to", "base", "--cluster", "lkc-west01", "now.json", "dr.json")
-	if code != exitOK || !strings.Contains(out, "dump.yaml has more than 64 MiB") {
-		t.Errorf("plan exits with %d, want 0 and a finding about the file:\n%s", code, out)
-	}
+	wantMarks(t, map[string]fileTexts{
+		"of links":          overlay(`subset({"kind": "ClusterLink"})`),
+		"in another folder": {"prod/a.yml": "#@overlay/match by=overlay.index(0)\n---\nkind: ClusterLink\n"},
+		"of all":            overlay("all"),
+	}, map[string]fileTexts{"of services": overlay(`subset({"kind": "Service"})`)})
 }
 
-func TestDefinitionFromAPipeIsFinished(t *testing.T) {
-	liveLink(t, fileTexts{"kustomization.yaml": "resources: [link.yaml]\n" + patchOfLink})
-	out, in, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = out.Close() })
-	_, err = in.WriteString(aclResource)
-	if err := errors.Join(err, in.Close()); err != nil {
-		t.Fatal(err)
-	}
-
-	name := fmt.Sprint("/dev/fd/", out.Fd())
-	if _, err := os.Stat(name); err != nil {
-		t.Skipf("a pipe has no path: %v", err)
-	}
-	symlinkIn(t, "link.yaml", name)
-	wantSteps(t, "link.yaml")
-}
-
-func moduleWithInput() fileTexts {
-	return fileTexts{"tf/main.tf": "variable \"c\" {}\n" + moduleWith("var.c"), "tf/terraform.tfvars": "c = " + aclMap + "\n"}
-}
-
-func TestChangingFileIsFoundFromAnyFolder(t *testing.T) {
-	for name, c := range map[string]struct{ from, to, cause string }{
-		"from the module":      {"tf", ".", "env/prod.tfvars"},
-		"from the variables":   {"env", "../tf", "env/prod.tfvars"},
-		"from outside":         {t.TempDir(), "TOP/tf/main.tf", "env/prod.tfvars"},
-		"linked module":        {".", "a/b/current", "env/prod.tfvars"},
-		"in a linked module":   {"TOP/a/b/current", ".", "env/prod.tfvars"},
-		"from a linked folder": {"TOP/a/b/current", "../base", "env/kustomization.yaml"},
+func TestMarkPatchedFollowsSymbolicLinks(t *testing.T) {
+	symlink := func(to string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(to), Mode: fs.ModeSymlink} }
+	for name, c := range map[string]struct{ target, resource, passed string }{
+		"folder":            {"../base", "shared", "base/link.yaml"},
+		"file":              {"../base/link.yaml", "shared", "base/link.yaml"},
+		"within a path":     {"..", "shared/base", "base/link.yaml"},
+		"absolute":          {"/checkout/base", "shared", "base/link.yaml"},
+		"passed through it": {"../base", "../base", "prod/shared/link.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			repository(t, with(with(moduleWithInput(), kustomizedLink()), fileTexts{
-				"env/prod.tfvars": "c = {}\n", "env/kustomization.yaml": "resources: [../base]\n" + patchOfLink, ".git/HEAD": "\n", "a/b/README": "\n",
-			}))
-			symlinkIn(t, "a/b/current", "../../tf")
-			top, err := filepath.Abs(".")
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Chdir(strings.Replace(c.from, "TOP", top, 1))
-
-			code, out, notes := callWith(listedLink, "plan", "--to", strings.Replace(c.to, "TOP", top, 1), "--cluster", "lkc-west01", "-")
-			if code != exitInvalid || !strings.Contains(notes, c.cause+" may change") {
-				t.Errorf("plan exits with %d, want 1 and the file:\n%s%s", code, out, notes)
-			}
+			overlay := "resources: [circle, " + c.resource + "]\n" + patchOfLink
+			repository := baseWith(fileTexts{"prod/kustomization.yaml": overlay})
+			repository["prod/shared"] = symlink(c.target)
+			repository["prod/circle"] = symlink("circle")
+			wantMark(t, repository, c.passed, true)
 		})
 	}
+	t.Run("in a folder of Flux", func(t *testing.T) {
+		repository := fstest.MapFS{"link.yaml": {}, "base/a.yaml": {Data: []byte(fluxOfBase + fluxPatch)}}
+		wantMark(t, repository, "link.yaml", false)
+		repository["base/dr.yaml"] = symlink("../link.yaml")
+		wantMark(t, repository, "link.yaml", true)
+	})
 }
 
-func TestFileOfVariablesIsFoundBehindASymbolicLink(t *testing.T) {
-	liveLink(t, with(moduleWithInput(), fileTexts{"net/main.tf": "variable \"c\" {}\n", "net/env/prod.tfvars": "c = {}\n"}))
-	symlinkIn(t, "tf/circle", "..")
-	wantSteps(t, "tf")
-	symlinkIn(t, "tf/absolute", "TOP/net/env")
-	if _, _, notes := planOf("tf"); !strings.Contains(notes, "tf/absolute can't be listed") {
-		t.Errorf("want a warning about the absolute link:\n%s", notes)
+func TestMarkPatchedNamesAFileThatIsTooLong(t *testing.T) {
+	f := reader.ReadFile("a.yaml", []byte(baseResource), reader.CFK)
+	repository := fstest.MapFS{"dump.yaml": {Data: make([]byte, 64<<20+1)}}
+	err := reader.MarkPatched(repository, map[string]*reader.File{"a.yaml": f})
+	if err == nil || !strings.Contains(err.Error(), "dump.yaml has more than 64 MiB") {
+		t.Errorf("MarkPatched returns %v, want an error about the file", err)
 	}
-	symlinkIn(t, "tf/env", "../net/env")
-	wantNoSteps(t, "tf")
 }
