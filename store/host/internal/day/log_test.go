@@ -30,6 +30,14 @@ func (p *partition) add(size int) {
 	p.sizes, p.stored = append(p.sizes, int32(size)), append(p.stored, time.Now())
 }
 
+func (p *partition) entries(from int64, maxBytes int) (entries []host.Entry) {
+	for offset := max(from, p.start); offset < p.end() && maxBytes > 0; offset++ {
+		entries = append(entries, host.Entry{Offset: offset, Data: zeros[:p.sizes[offset]]})
+		maxBytes -= int(p.sizes[offset])
+	}
+	return entries
+}
+
 type topic struct {
 	partitions []partition
 	configs    map[string]string
@@ -71,8 +79,8 @@ func (l *costlyLog) after(ctx context.Context, cost time.Duration, name string, 
 	return err
 }
 
-// afterTurn is after for the reads and the writes of producers, which may share a queue. A call in that queue is done even
-// if it was cancelled.
+// afterTurn is after for the writes of producers, which may share a queue with the reads. A call in that queue is done
+// even if it was cancelled.
 func (l *costlyLog) afterTurn(ctx context.Context, cost time.Duration, name string, do func(*topic)) error {
 	if l.hasOneQueue {
 		cost = l.queue.reserve(cost)
@@ -132,13 +140,13 @@ func (l *costlyLog) Describe(ctx context.Context, name string) (info store.Topic
 }
 
 func (l *costlyLog) Read(ctx context.Context, name string, i int, from int64, maxBytes int) (entries []host.Entry, err error) {
-	err = l.afterTurn(ctx, l.read, name, func(t *topic) {
-		p := &t.partitions[i]
-		for offset := max(from, p.start); offset < p.end() && maxBytes > 0; offset++ {
-			entries = append(entries, host.Entry{Offset: offset, Data: zeros[:p.sizes[offset]]})
-			maxBytes -= int(p.sizes[offset])
-		}
-	})
+	read := func(t *topic) { entries = t.partitions[i].entries(from, maxBytes) }
+	if l.hasOneQueue {
+		l.with(name, read)
+		err = wait(ctx, l.queue.reserve(l.read+l.disk.timeOf(sizeOf(entries))))
+	} else {
+		err = l.after(ctx, l.read, name, read)
+	}
 	l.bytesRead.Add(int64(sizeOf(entries)))
 	return entries, err
 }
@@ -243,6 +251,14 @@ type pipe struct {
 	freeAt time.Time
 }
 
+// timeOf returns how long the pipe needs for a size if it has no other user.
+func (p *pipe) timeOf(size int) time.Duration {
+	if p.rate == 0 {
+		return 0
+	}
+	return time.Duration(size) * sec / time.Duration(p.rate)
+}
+
 // reserve puts work at the end of the queue, and returns the time until it is done.
 func (p *pipe) reserve(work time.Duration) time.Duration {
 	p.mu.Lock()
@@ -256,7 +272,7 @@ func (p *pipe) reserve(work time.Duration) time.Duration {
 func (p *pipe) send(ctx context.Context, size int) error {
 	const part = 64 << 10
 	for ; size > 0 && p.rate > 0; size -= part {
-		lasts := p.reserve(time.Duration(min(size, part)) * sec / time.Duration(p.rate))
+		lasts := p.reserve(p.timeOf(min(size, part)))
 		if err := wait(ctx, lasts); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -36,7 +37,8 @@ type costs struct {
 	diskRate, lineRate int
 	// moreTrips are the round trips of a description after its first. One of Kafka needs five more.
 	moreTrips int
-	// hasOneQueue makes the reads of a log and the writes of its producers wait for each other.
+	// hasOneQueue makes the reads of a log and the writes of its producers wait for each other. A read then also
+	// costs the time of its bytes at diskRate.
 	hasOneQueue bool
 	// syncsOnce makes the log a [host.MultiPartitionLog].
 	syncsOnce bool
@@ -76,9 +78,13 @@ type day struct {
 	hasTasks bool
 	// writesEachOffset makes CommitOffsets call WriteTask for each offset, and not for each topic.
 	writesEachOffset bool
+	// seed chooses the sizes, times and partitions of the records.
+	seed uint64
 
 	t          *testing.T
 	east, west *server
+	// isCutOff makes the calls between the clusters fail.
+	isCutOff atomic.Bool
 
 	mu sync.Mutex
 	// writes and cleanings have the durations of the producers' calls on east, and of the cleaner's on west.
@@ -164,6 +170,9 @@ func (s *server) send(ctx context.Context, call func() (size int, _ error)) erro
 	if err := wait(ctx, s.day.roundTrip/2); err != nil {
 		return err
 	}
+	if s.day.isCutOff.Load() {
+		return store.ErrPeerUnreachable
+	}
 	size, err := call()
 	return cmp.Or(err, s.line.send(ctx, size), wait(ctx, s.day.roundTrip/2))
 }
@@ -237,7 +246,7 @@ func (d *day) wantNoError(err error) {
 
 // fill gives each partition old entries of between a half and one and a half times a size. It returns their bytes.
 func (d *day) fill(of topics, entries, size int) (total int) {
-	random := rand.New(rand.NewPCG(1, 2))
+	random := rand.New(rand.NewPCG(1+d.seed, 2))
 	for _, name := range of.names {
 		d.east.log.with(name, func(t *topic) {
 			for i := range t.partitions {
@@ -250,6 +259,16 @@ func (d *day) fill(of topics, entries, size int) (total int) {
 		})
 	}
 	return total
+}
+
+// burst writes about so many bytes to the topics at once, in entries of about a size.
+func (d *day) burst(to topics, total, size int) {
+	for _, name := range to.names {
+		d.must(d.east.WriteShared(d.t.Context(), name, func() error {
+			d.fill(topics{[]string{name}, to.partitions}, total/size/len(to.names)/to.partitions, size)
+			return nil
+		}))
+	}
 }
 
 func (d *day) mirror(of topics) {
@@ -286,7 +305,7 @@ func drawMixedSize(random *rand.Rand) int {
 
 // produce writes records to random partitions at random times. rate is their number in a second.
 func (d *day) produce(to topics, rate, size int) (stop func()) {
-	ctx, random := d.t.Context(), rand.New(rand.NewPCG(3, uint64(len(to.names))))
+	ctx, random := d.t.Context(), rand.New(rand.NewPCG(3+d.seed, uint64(len(to.names))))
 	return d.repeat(func() time.Duration {
 		name, i, size := to.names[random.IntN(len(to.names))], random.IntN(to.partitions), size
 		if size == mixed {
@@ -434,6 +453,17 @@ func (d *day) offsetAge(of topics) (worst time.Duration) {
 func (d *day) missing(of topics) (records int64) {
 	d.eachPartition(of, func(source, copied *partition) { records += source.end() - copied.end() })
 	return records
+}
+
+// hasCopied reports whether west has all records that east had at a time.
+func (d *day) hasCopied(of topics, at time.Time) bool {
+	hasAll := true
+	d.eachPartition(of, func(source, copied *partition) {
+		if copied.end() < source.end() && !source.stored[copied.end()].After(at) {
+			hasAll = false
+		}
+	})
+	return hasAll
 }
 
 // shownLag returns the sum of the lags that west shows. It fails unless every partition has one.

@@ -39,6 +39,9 @@ func (s *server) reach(ctx context.Context, remote *store.Link) (*server, error)
 	if remote == nil {
 		return s, wait(ctx, s.day.task)
 	}
+	if s.day.isCutOff.Load() {
+		return s.other, store.ErrPeerUnreachable
+	}
 	return s.other, wait(ctx, s.day.task+s.day.roundTrip)
 }
 
