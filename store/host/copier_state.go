@@ -64,7 +64,7 @@ type sourceEpoch struct {
 
 func (s *topicState) equal(other *topicState) bool {
 	sameEpoch := func(a, b ownEpoch) bool { return a.Epoch == b.Epoch && slices.Equal(a.Starts, b.Starts) }
-	return s.TopicID == other.TopicID && s.Repaired == other.Repaired &&
+	return s.Version == other.Version && s.TopicID == other.TopicID && s.Repaired == other.Repaired &&
 		s.WasCompacted == other.WasCompacted && s.HasSkipped == other.HasSkipped && s.Copying == other.Copying &&
 		slices.EqualFunc(s.OwnEpochs, other.OwnEpochs, sameEpoch) &&
 		slices.Equal(s.SourceEpochs, other.SourceEpochs) && slices.Equal(s.StopEnds, other.StopEnds)

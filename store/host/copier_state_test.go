@@ -186,3 +186,47 @@ func TestASourceEpochCountsOnceItsChunkIsAppended(t *testing.T) {
 	s.noteCopy(1, 8, 9, -1)
 	want("an unknown epoch", 9, -1)
 }
+
+// eachLeaf calls visit with each field and element of a value that has no parts. It gives an empty slice one element.
+func eachLeaf(path string, v reflect.Value, visit func(path string, leaf reflect.Value)) {
+	switch v.Kind() {
+	case reflect.Struct:
+		for i := range v.NumField() {
+			eachLeaf(path+"."+v.Type().Field(i).Name, v.Field(i), visit)
+		}
+	case reflect.Slice:
+		if v.Len() == 0 {
+			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		}
+		eachLeaf(path+"[0]", v.Index(0), visit)
+	default:
+		visit(path, v)
+	}
+}
+
+func TestEachFieldMakesAStateUnequal(t *testing.T) {
+	var saved, changed topicState
+	for _, s := range []*topicState{&saved, &changed} {
+		eachLeaf("", reflect.ValueOf(s).Elem(), func(string, reflect.Value) {})
+	}
+	if !saved.equal(&changed) {
+		t.Fatalf("%+v differs from its copy", saved)
+	}
+
+	eachLeaf("topicState", reflect.ValueOf(&changed).Elem(), func(path string, leaf reflect.Value) {
+		switch {
+		case leaf.Kind() == reflect.Bool:
+			leaf.SetBool(true)
+		case leaf.Kind() == reflect.String:
+			leaf.SetString("other")
+		case leaf.CanInt():
+			leaf.SetInt(1)
+		default:
+			t.Fatalf("this test can't change %s; add a case for %v", path, leaf.Type())
+		}
+		if saved.equal(&changed) {
+			t.Errorf("equal ignores %s, so a change of it would not be saved", path)
+		}
+		leaf.SetZero()
+	})
+}
