@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -79,11 +80,14 @@ func (c *Copier) resolveDoubt(ctx context.Context, topic string, f *feed) error 
 
 	// The guard ends with the copying. An outage closes the feed too, but only interrupts the copying.
 	m, err := c.cluster.Load().FindMirror(ctx, topic)
-	switch {
-	case err != nil && !errors.Is(err, store.ErrMirrorNotFound):
+	if err != nil && !errors.Is(err, store.ErrMirrorNotFound) {
 		return err
-	case m.Status == link.MirrorSourceUnavailable:
+	}
+	switch m.Status {
+	case link.MirrorSourceUnavailable:
 		return errSourceDown
+	case link.MirrorActive, link.MirrorPendingStopped, link.MirrorPendingSynchronize:
+		return errors.New("the copying was interrupted, and has not begun again")
 	}
 
 	f.reader.mu.Lock()
@@ -153,6 +157,24 @@ func (f *feed) mayClean(mirror *store.TopicInfo) bool {
 	}
 	f.compaction.skippedSince = 0
 	return true
+}
+
+// inheritGuard continues the guard of the feed from which the mirror topic was last copied, which may be nil or f. A
+// source that has switched compaction off would never start a new guard. The caller must hold the topic's lock.
+func (f *feed) inheritGuard(last *feed) {
+	if last == nil || last == f || last.reader.id != f.reader.id {
+		return
+	}
+	last.reader.mu.Lock()
+	ends, topicID := slices.Clone(last.compaction.ends), last.topicID
+	last.reader.mu.Unlock()
+
+	f.reader.mu.Lock()
+	defer f.reader.mu.Unlock()
+	if f.topicID == "" { // f has not followed a description of its own
+		f.topicID = topicID
+		f.compaction.ends = ends
+	}
 }
 
 // holdNewChunks makes the chunks of a Fetch wait for a description that has their records; see [feed.isChecked].

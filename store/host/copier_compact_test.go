@@ -185,3 +185,35 @@ func TestAnUnavailableLinkKeepsTheGuardUntilAFailover(t *testing.T) {
 		c.cleanWithin(0, "k=3")
 	})
 }
+
+func TestTheGuardOfTheCleanerOutlastsAnOutage(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCleaning(t, "availability.check.ms", "10000")
+		c.east.setTombstones("t", 0)
+		c.copy("j=1", "j=2")
+		for range 2 {
+			c.isRefused.Store(true)
+			c.west.awaitStatus("t", link.MirrorSourceUnavailable, 10*time.Minute)
+			c.isRefused.Store(false)
+			for range 60 {
+				c.cleanWithin(3*time.Second, "k=1", "k=2", "j=1", "j=2")
+				time.Sleep(500 * time.Millisecond)
+			}
+			c.west.awaitStatus("t", link.MirrorActive, time.Second)
+		}
+
+		c.east.setTombstones("t", time.Hour)
+		c.cleanWithin(3*time.Second, "k=2", "j=2")
+	})
+}
+
+// The end of an outage is stored before the host opens a new feed. Without a running host, that state lasts.
+func TestAnActiveTopicKeepsItsGuardUntilTheCopyingBeginsAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCleaning(t)
+		c.east.setTombstones("t", 0)
+		c.copy("j=1", "j=2")
+		c.west.stop()
+		c.cleanWithin(0, "k=1", "k=2", "j=1", "j=2")
+	})
+}

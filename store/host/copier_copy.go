@@ -320,6 +320,7 @@ func (k *copyCall) beginCheck(ctx context.Context) (*check, error) {
 // offset, or -1. The source is asked where these epochs end, which shows whether it was truncated.
 func (k *copyCall) describeMirror(ctx context.Context) (mirror store.TopicInfo, err error) {
 	err = k.withTopic(ctx, k.job.Mirror.Topic, func(t *localTopic) error {
+		k.feed.inheritGuard(t.feed)
 		t.feed = k.feed
 		if k.feed.logIsCut.Load() {
 			k.job.note(condition.LogCut{})
