@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -112,10 +113,25 @@ func splitList(value string) []string {
 	return strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ';' || unicode.IsSpace(r) })
 }
 
+var mechanismName = regexp.MustCompile(`^[\w-]{1,20}$`)
+
+// describeMechanism returns the link's sasl.mechanism for a message. A value that is no name may contain a secret.
+func describeMechanism(l *store.Link) string {
+	switch name := l.ValueOrDefault("sasl.mechanism"); {
+	case !mechanismName.MatchString(name):
+		return "a malformed name"
+	case l.Value("sasl.mechanism") == "":
+		return name + " (the default)"
+	default:
+		return name
+	}
+}
+
 func login(l *store.Link) (sasl.Mechanism, error) {
 	name := strings.ToUpper(l.ValueOrDefault("sasl.mechanism"))
 	if name != "PLAIN" && name != "SCRAM-SHA-256" && name != "SCRAM-SHA-512" {
-		return nil, errors.New("sasl.mechanism must be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; others are not supported")
+		return nil, fmt.Errorf("sasl.mechanism is %s, which is not supported; "+
+			"set it to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", describeMechanism(l))
 	}
 	if err := rejectKeys(l, "sasl.client.callback.handler.class", "sasl.login.callback.handler.class", "sasl.login.class"); err != nil {
 		return nil, err

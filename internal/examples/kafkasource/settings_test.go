@@ -87,6 +87,21 @@ func TestLogins(t *testing.T) {
 	}
 }
 
+func TestARejectedMechanismIsNamed(t *testing.T) {
+	t.Parallel()
+	for want, configs := range map[string][]string{
+		"is GSSAPI (the default),": nil,
+		"is GSSAPI,":               {"sasl.mechanism", "GSSAPI"},
+		"is OAUTHBEARER,":          {"sasl.mechanism", "OAUTHBEARER"},
+		"is a malformed name,":     {"sasl.mechanism", "PLAIN password=wonder"},
+	} {
+		l := newLink(append(configs, "bootstrap.servers", "a:1", "security.protocol", "SASL_PLAINTEXT")...)
+		if _, err := kafkasource.ClientOptions(&l); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q gives %v, want %q", configs, err, want)
+		}
+	}
+}
+
 // The broker has no TLS, and the pool already has a connection with the same address and login.
 func TestNoLoginWithoutTheDemandedTLS(t *testing.T) {
 	t.Parallel()
