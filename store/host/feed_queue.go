@@ -325,6 +325,9 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 
 	var partitionBytes int
 	next.MaxBytes, partitionBytes = q.size.limits(limits, len(next.cursors))
+	if q == &q.broker.backlog || q == &q.broker.fallenBehind {
+		partitionBytes = max(partitionBytes, q.size.backlogBytes(limits, next.MaxBytes))
+	}
 	next.Spans = make([]Span, len(next.cursors))
 	for i, c := range next.cursors {
 		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: partitionBytes}

@@ -2,6 +2,7 @@ package host
 
 import (
 	"cmp"
+	"math"
 	"time"
 )
 
@@ -15,9 +16,9 @@ const (
 	// lateAnswer, the request is made smaller or is divided.
 	quickAnswer = time.Second
 	lateAnswer  = 2 * quickAnswer
-	// answersPerRound is the number of answers within which each partition of a queue should be served. If every answer
-	// served all partitions, each would get few bytes. That is wasteful, because Kafka ends each partition's data with
-	// an incomplete record batch, which it must send again.
+	// answersPerRound is the number of answers within which each partition of a queue should be served, unless they
+	// are a backlog. If every answer served all partitions, each would get few bytes. That is wasteful, because Kafka
+	// ends each partition's data with an incomplete record batch, which it must send again.
 	answersPerRound = 5
 	// quotaWindow is a little longer than the time over which Kafka averages a quota. If all answers are throttled and
 	// empty for that long, an entry of one partition may be too large for the whole quota, so the request is divided.
@@ -51,6 +52,13 @@ func (s *readSize) limits(config *readLimits, partitions int) (answerBytes, part
 	return s.inWholeEntries(answerBytes), s.inWholeEntries(min(share, answerBytes, config.partitionBytes))
 }
 
+// backlogBytes returns the least that a request asks from a partition that is behind: half an answer. A source may read
+// a backlog's partitions in turn. With a small share for each, the time of those reads could keep the backlog's rate
+// below that of its producers.
+func (s *readSize) backlogBytes(config *readLimits, answerBytes int) int {
+	return s.inWholeEntries(min(answerBytes/2+s.entryBytes/2, answerBytes, config.partitionBytes))
+}
+
 // inWholeEntries rounds a size down to a multiple of entryBytes, so that an answer wastes less on an incomplete entry.
 func (s *readSize) inWholeEntries(size int) int {
 	if s.entryBytes == 0 || size < s.entryBytes {
@@ -74,6 +82,8 @@ func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect
 
 	asked := min(cmp.Or(s.answerBytes, firstBytes), config.answerBytes)
 	next, isFull := asked, got >= min(asked, config.partitionBytes)/4
+	// An answer that was only partly full does not show that the line carries a whole one in time.
+	carried := bytesWithin(quickAnswer, got, rd.took)
 	switch {
 	case rd.err != nil:
 		next, isSuspect = leastBytes, asked <= leastBytes
@@ -83,11 +93,12 @@ func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect
 	case rd.took > lateAnswer+rd.MaxWait && !isFull:
 		isSuspect = true
 	case rd.took > lateAnswer+rd.MaxWait:
-		next = min(asked/2, int(float64(got)*quickAnswer.Seconds()/rd.took.Seconds()))
+		next = min(asked/2, carried)
 	case rd.took < quickAnswer && isFull && now.Sub(s.throttledAt) < quotaWindow:
-		next = asked + asked/16 // grow slowly: a few large answers would use up the quota, and starve most partitions
+		// Grow slowly: a few large answers would use up the quota, and starve most partitions.
+		next = min(asked+asked/16, max(asked, carried))
 	case rd.took < quickAnswer && isFull:
-		next = 2 * asked
+		next = min(2*asked, max(asked, carried))
 	}
 
 	if rd.answer.Throttle == 0 || got > 0 || isSuspect {
@@ -97,4 +108,9 @@ func (s *readSize) adapt(rd *read, config *readLimits, now time.Time) (isSuspect
 	}
 	s.answerBytes = min(max(next, leastBytes), config.answerBytes)
 	return isSuspect
+}
+
+// bytesWithin returns how many bytes pass in a period, at the speed of a call that took a time for size bytes.
+func bytesWithin(period time.Duration, size int, took time.Duration) int {
+	return int(min(float64(size)*float64(period)/float64(max(took, 1)), math.MaxInt32))
 }

@@ -56,6 +56,8 @@ func TestSizeFollowsTheAnswers(t *testing.T) {
 		"quick and full":           {readSize{answerBytes: asked}, readOf(0, full/2, full/2), 2 * asked, false},
 		"up to the config":         {readSize{answerBytes: 2 * asked}, readOf(0, 2*full), config.answerBytes, false},
 		"quick and almost empty":   {readSize{answerBytes: asked}, readOf(0, full-1), asked, false},
+		"up to a second's bytes":   {readSize{answerBytes: asked}, readOf(quickAnswer/5, full), 200_000, false},
+		"quick only as a part":     {readSize{answerBytes: asked}, readOf(quickAnswer/2, full), asked, false},
 		"not quick":                {readSize{answerBytes: asked}, readOf(quickAnswer, full), asked, false},
 		"not yet late":             {readSize{answerBytes: asked}, readOf(late, full), asked, false},
 		"not yet late, and empty":  {readSize{answerBytes: asked}, readOf(late), asked, false},
