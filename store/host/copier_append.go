@@ -234,9 +234,22 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival, un
 	return slices.DeleteFunc(rest, hasFailed), nil
 }
 
-// maxSharedAppend limits the bytes of a call with several partitions. The tasks and checks of a topic get their turn only
-// between two calls, so larger calls would leave its consumer offsets minutes behind on a busy disk.
-const maxSharedAppend = 256 << 10
+// The tasks and checks of a topic get their turn only between two appends, so large calls would leave its consumer
+// offsets minutes behind on a busy disk. A call with several partitions therefore exceeds smallAppend only for a
+// [LargeAppendLog] that is likely to store it within quickAppend.
+const (
+	smallAppend = 256 << 10
+	quickAppend = 100 * time.Millisecond
+)
+
+// sharedAppendLimit returns the most bytes that the topic's next call with several partitions may have.
+func (ch *change) sharedAppendLimit() int {
+	log, ok := ch.copier.log.(LargeAppendLog)
+	if !ok {
+		return smallAppend
+	}
+	return max(smallAppend, min(ch.quickAppendBytes, log.MaxAppendBytes()))
+}
 
 // appendFirst appends the first chunk, and as many of the next ones as the log takes in the same call. It returns one
 // result for each chunk of that call.
@@ -249,25 +262,29 @@ func (ch *change) appendFirst(ctx context.Context, chunks []arrival, hasFailed f
 	}
 
 	var appends []PartitionAppend
-	size, included := 0, map[int]bool{}
+	size, limit, included := 0, ch.sharedAppendLimit(), map[int]bool{}
 	for i, a := range chunks {
-		p := a.cursor.partition
-		size += sizeOf(a.Entries)
-		if i > 0 && (size > maxSharedAppend || included[p] || hasFailed(a)) {
+		p, chunkSize := a.cursor.partition, sizeOf(a.Entries)
+		if i > 0 && (size+chunkSize > limit || included[p] || hasFailed(a)) {
 			break
 		}
+		size += chunkSize
 		included[p] = true
 		appends = append(appends, PartitionAppend{Partition: p, Entries: a.Entries, End: a.Next})
 	}
 
+	began := time.Now()
 	errs, joined := callFor(ctx, &ch.calls, callKey{name: "Log.AppendPartitions"}, func() ([]error, error) {
 		errs := log.AppendPartitions(ctx, ch.name, appends)
 		return errs, errors.Join(errs...)
 	})
-	switch {
-	case joined == nil:
+	if joined == nil {
+		ch.quickAppendBytes = bytesWithin(quickAppend, size, time.Since(began))
 		return make([]error, len(appends))
-	case len(errs) != len(appends):
+	}
+
+	ch.quickAppendBytes = 0 // a quick failure shows no speed
+	if len(errs) != len(appends) {
 		err := misuse("Log.AppendPartitions must return nil, or one error for each partition; it has returned: %v", joined)
 		return slices.Repeat([]error{err}, len(appends))
 	}

@@ -20,7 +20,7 @@ import (
 //
 // A log of single records needs no further method. Implement [BatchLog] if you store record batches, [TransactionLog]
 // for transactions, [SettlingLog] for replicas or transactions that end after a write, and [TimedLog] for timestamps. A
-// log that syncs its changes to a disk should be a [MultiPartitionLog].
+// log that syncs its changes to a disk should be a [MultiPartitionLog] and a [LargeAppendLog].
 //
 // # Concurrent calls
 //
@@ -121,13 +121,28 @@ type MultiPartitionLog interface {
 	Log
 
 	// AppendPartitions does for each element what Append does, also in a crash. No partition appears twice. The entries
-	// of a call have at most 256 KiB, unless it has a single element.
+	// of a call have at most 256 KiB, unless it has a single element or the log is a [LargeAppendLog].
 	//
 	// The result is nil if all elements are durable. Otherwise it has one error for each element, in their order, which
 	// is nil for those that are durable. If a shared sync fails, return its error for every element. The Copier tries a
 	// partition with an error again later, and goes on with the others. As with Append, the end of a failed partition
 	// must not include entries that are not durable.
 	AppendPartitions(ctx context.Context, topic string, appends []PartitionAppend) []error
+}
+
+// LargeAppendLog is a [MultiPartitionLog] that asks for calls of more than 256 KiB. Without it, a topic that gets more
+// than 256 KiB in the time of one sync ends up with one sync for each partition.
+//
+// A call of AppendPartitions then has up to as many bytes as the log would store in 100 ms, at the speed of the topic's
+// last call. That limit is at least 256 KiB, and at most MaxAppendBytes. So a saturated disk keeps getting small calls,
+// between which the topic's consumer offsets are written. Calls don't grow if a sync takes 100 ms or more.
+type LargeAppendLog interface {
+	MultiPartitionLog
+
+	// MaxAppendBytes returns the most bytes of [Entry].Data that a call with several elements may have; 4 MiB suits
+	// most logs. A value below 256 KiB counts as 256 KiB. A call with a single element can be larger, like one of
+	// Append. The method is called before each append, and must return at once.
+	MaxAppendBytes() int
 }
 
 // PartitionAppend has the arguments of [Log].Append for one partition of a [MultiPartitionLog].

@@ -128,3 +128,53 @@ func TestASharedAppendThatHangsIsNamed(t *testing.T) {
 		west.wantHang(h, "Log.AppendPartitions", "west")
 	})
 }
+
+// largeLog is a [host.LargeAppendLog] on a disk with a rate in bytes a second.
+type largeLog struct {
+	host.Log
+	limit, rate int
+	largestCall atomic.Int64
+}
+
+func (l *largeLog) MaxAppendBytes() int { return l.limit }
+
+func (l *largeLog) AppendPartitions(ctx context.Context, topic string, appends []host.PartitionAppend) []error {
+	errs, size := make([]error, len(appends)), 0
+	for i, a := range appends {
+		for _, e := range a.Entries {
+			size += len(e.Data)
+		}
+		errs[i] = l.Append(ctx, topic, a.Partition, a.Entries, a.End)
+	}
+	l.largestCall.Store(max(l.largestCall.Load(), int64(size)))
+	time.Sleep(time.Duration(size) * time.Second / time.Duration(l.rate))
+	return errs
+}
+
+func TestTheSizeOfALargeAppend(t *testing.T) {
+	const partitions, entryBytes = 40, 50 * kB
+	for name, c := range map[string]struct{ limit, rate, wantEntries int }{
+		"the log's limit":       {limit: 625 * kB, rate: 100_000 * kB, wantEntries: 12},
+		"the bytes of 100 ms":   {limit: 4 << 20, rate: 4250 * kB, wantEntries: 8},
+		"a saturated disk":      {limit: 4 << 20, rate: 500 * kB, wantEntries: 5},
+		"a limit below 256 KiB": {limit: -1, rate: 100_000 * kB, wantEntries: 5},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			log := &largeLog{limit: c.limit, rate: c.rate}
+			east, west := newCopying(t, func(_, west *copying) {
+				log.Log = west.log
+				west.log = log
+			})
+			east.produce("t", partitions-1)
+			for p := range partitions {
+				east.fill("t", p, 1, entryBytes)
+			}
+			west.createMirrors("t")
+			time.Sleep(10 * time.Second)
+
+			if got := int(log.largestCall.Load()) / entryBytes; got != c.wantEntries {
+				t.Errorf("the largest call has %d entries of 50 kB, want %d", got, c.wantEntries)
+			}
+		})
+	}
+}

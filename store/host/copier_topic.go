@@ -47,6 +47,8 @@ type localTopic struct {
 	// feed is the [feed] from which the topic was last copied, or nil. A deletion or a repair wakes the Fetch through
 	// it.
 	feed *feed
+	// quickAppendBytes is how much the log stores in quickAppend, at the speed of the topic's last AppendPartitions.
+	quickAppendBytes int
 	// refusal is the result of the last read of the store that Copier.admissions has numbered for this topic, if it
 	// found the topic read-only. Otherwise it is nil. [Copier.admitClient] gives it to the clients that were already
 	// waiting when that read began.

@@ -34,7 +34,7 @@ var blocks = []struct {
 	{"store/README.md", "outage", outage},
 	{"store/README.md", "faults", testedBody("store/resttest/example_test.go", "TestExampleOfFaults")},
 	{"internal/docs/SERVER.md", "entries", declarations("server/memlog/log.go", "Append")},
-	{"internal/docs/SERVER.md", "partitions", declarations("server/memlog/log.go", "AppendPartitions")},
+	{"internal/docs/SERVER.md", "partitions", declarations("server/memlog/log.go", "AppendPartitions", "MaxAppendBytes")},
 	{"internal/docs/SERVER.md", "broker", declarations("server/broker.go", "newBrokers", "use")},
 	{"internal/docs/SERVER.md", "changes", declarations("server/broker.go", "produce")},
 	{"internal/docs/SERVER.md", "dial", declarations("server/broker.go", "connect", "Dial")},

@@ -22,9 +22,9 @@ type storage struct {
 }
 
 var (
-	_ host.BatchLog          = (*storage)(nil)
-	_ host.MultiPartitionLog = (*storage)(nil)
-	_ host.TransactionLog    = (*storage)(nil)
+	_ host.BatchLog       = (*storage)(nil)
+	_ host.LargeAppendLog = (*storage)(nil)
+	_ host.TransactionLog = (*storage)(nil)
 )
 
 type topic struct {
@@ -155,6 +155,9 @@ func (s *storage) AppendPartitions(ctx context.Context, name string, appends []h
 	}
 	return errs
 }
+
+// MaxAppendBytes lets the partitions of a busy topic share that sync too.
+func (*storage) MaxAppendBytes() int { return 4 << 20 }
 
 func (s *storage) Trim(_ context.Context, name string, index int, start int64) error {
 	return s.withPartition(name, index, func(p *partition) error {

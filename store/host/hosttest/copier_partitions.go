@@ -3,6 +3,7 @@ package hosttest
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -48,6 +49,28 @@ func copiesPartitionsTogether(source, mirror log) []step {
 		mirror.pause, produce(2, 0, 3, 1), mirror.request(link.Resume), mirror.getsLog("Fetch"+textShared, want),
 		mirror.skipFetch, produce(1, 2, 0, 3), mirror.request(link.Promote), mirror.getsLog("Drain"+textShared, want),
 		mirror.becomes(link.MirrorStopped),
+	}
+}
+
+// copiesMegabytesTogether copies a backlog over which the answers grow to 4 MiB, and with them the calls of a quick
+// [host.LargeAppendLog]. Each partition has less than 256 KiB, so that larger calls have several. A slow server gets
+// fewer records, and a server may reject them for their size.
+func copiesMegabytesTogether(source, mirror log) []step {
+	const partitions, recordsEach, recordBytes = 32, 4, 60_000
+	want := make([][]string, partitions)
+	produce := func(ctx context.Context) error {
+		deadline := time.Now().Add(10 * source.Quiet)
+		for n := 0; n < partitions*recordsEach && time.Now().Before(deadline); n++ {
+			p, record := n/recordsEach, strings.Repeat(fmt.Sprintf("%04d,", n), recordBytes/5)
+			if source.append(ctx, p, source.spell(record)) == nil {
+				want[p] = append(want[p], record)
+			}
+		}
+		return nil
+	}
+	return []step{
+		source.createTopic, source.setPartitions(partitions), produce, mirror.createMirror,
+		mirror.getsLog("Fetch does not copy megabytes at once; see Log.MaxAppendBytes, if the log has it", want),
 	}
 }
 

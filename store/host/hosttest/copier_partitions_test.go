@@ -11,7 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
-// multiLog is a [host.MultiPartitionLog] with a fault, or for "" without one. A fault shows only in a call with several
+// multiLog is a [host.LargeAppendLog] with a fault, or for "" without one. A fault shows only in a call with several
 // partitions.
 type multiLog struct {
 	fakeplane.Stored
@@ -52,16 +52,25 @@ func (s lastGapSource) Read(ctx context.Context, request host.ReadRequest) (host
 	return answer, err
 }
 
+func (multiLog) MaxAppendBytes() int { return 4 << 20 }
+
 func (l multiLog) AppendPartitions(ctx context.Context, topic string, appends []host.PartitionAppend) []error {
 	fault := l.fault
 	if len(appends) == 1 {
 		fault = ""
 	}
 
-	errs := make([]error, len(appends))
+	errs, size := make([]error, len(appends)), 0
 	for i, a := range appends {
 		a.Entries = slices.Clone(a.Entries)
+		for _, e := range a.Entries {
+			size += len(e.Data)
+		}
 		switch {
+		case fault == "a call is cut off at 3 MiB" && size > 3<<20:
+			continue
+		case fault == "a buffer wraps around at 1 MiB" && size > 1<<20:
+			a.Entries[0].Data = appends[0].Entries[0].Data
 		case fault == "only the first element is stored" && i > 0, fault == "an element without entries is skipped" && len(a.Entries) == 0:
 			continue
 		case fault == "the index is taken for the partition":
@@ -89,6 +98,8 @@ func TestFaultsOfMultiPartitionLogs(t *testing.T) {
 		{"the index is taken for the partition", "logs/guards", "Log.AppendPartitions"},
 		{"all partitions get the first end", "logs/guards", "Log.AppendPartitions"},
 		{"the partitions share a buffer", "logs/guards", "does not copy several partitions at once"},
+		{"a call is cut off at 3 MiB", "logs/guards", "after Log.AppendPartitions"},
+		{"a buffer wraps around at 1 MiB", "logs/guards", "does not copy megabytes at once"},
 		{"an element without entries is skipped", "logs/compaction", "after Log.AppendPartitions"},
 		{"the end follows the last entry", "logs/compaction", "after Log.AppendPartitions"},
 		{"the entries get the last offsets", "logs/compaction", "does not copy several partitions at once"},

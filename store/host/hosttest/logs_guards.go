@@ -29,6 +29,7 @@ func checkGuards(ctx context.Context, p *pair) error {
 		p.logStory("limited", "the configs of a mirror topic have limits for producers", passesLimits),
 		p.logStory("copier", "a Copier reads its log", keepsRulesOfLog),
 		p.sharedStory("together", "several partitions get records at once", copiesPartitionsTogether),
+		p.sharedStory("megabytes", "many partitions have a large backlog", copiesMegabytesTogether),
 		p.logStory("taken", "a client creates a mirror topic that was not fetched yet", func(source, mirror log) []step {
 			create := func(ctx context.Context) error { return mirror.server.CreateTopic(ctx, mirror.name) }
 			return []step{source.createTopic, mirror.skipFetch, mirror.createMirror, mirror.quiet, mirror.rejects("CreateTopic", "for a mirror topic", create)}

@@ -23,8 +23,8 @@ type Log struct {
 }
 
 var (
-	_ host.MultiPartitionLog = (*Log)(nil)
-	_ host.TimedLog          = (*Log)(nil)
+	_ host.LargeAppendLog = (*Log)(nil)
+	_ host.TimedLog       = (*Log)(nil)
 )
 
 // ErrNotFound is the error for a topic or partition that does not exist.
@@ -170,6 +170,9 @@ func (l *Log) AppendPartitions(ctx context.Context, name string, appends []host.
 	}
 	return errs
 }
+
+// MaxAppendBytes asks for calls of AppendPartitions with up to 4 MiB, so that a busy topic shares its syncs too.
+func (*Log) MaxAppendBytes() int { return 4 << 20 }
 
 // Grow creates a topic if it is missing, and adds the partitions that it lacks.
 func (l *Log) Grow(_ context.Context, name string, partitions int, configs map[string]string) error {
