@@ -121,6 +121,43 @@ func TestABacklogOfManyPartitionsIsReadAboutOnce(t *testing.T) {
 	}
 }
 
+// LIMITS.md has this formula. Batches of different sizes leave room in an answer, which costs a third read.
+func TestTheRateOfABacklog(t *testing.T) {
+	for i, c := range []struct {
+		read, roundTrip time.Duration
+		answerBytes     int
+	}{
+		{100 * ms, 20 * ms, 10 << 20},
+		{20 * ms, 20 * ms, 10 << 20},
+		{20 * ms, 150 * ms, 10 << 20},
+		{100 * ms, 20 * ms, 40 << 20},
+	} {
+		if !testsize.Includes(i, 3) {
+			continue
+		}
+		run(t, fmt.Sprintf("read=%v/trip=%v/%dMiB", c.read, c.roundTrip, c.answerBytes>>20), func(t *testing.T) {
+			d := &day{costs: costs{sync: 2 * ms, read: c.read, roundTrip: c.roundTrip}, configs: []string{
+				"replica.fetch.response.max.bytes", fmt.Sprint(c.answerBytes),
+				"replica.fetch.max.bytes", fmt.Sprint(c.answerBytes / 2),
+			}}
+			d.start(t)
+			old := d.create("old", 20, 3)
+			d.fill(old, 1000, 100*kB)
+			d.mirror(old)
+			time.Sleep(5 * sec)
+
+			before := d.west.log.bytesAppended.Load()
+			time.Sleep(10 * sec)
+			rate := float64(d.west.log.bytesAppended.Load()-before) / 10 / MB
+			want := float64(c.answerBytes) / (c.roundTrip + 3*c.read).Seconds() / MB
+			t.Logf("%.0f MB/s are copied, and the formula gives %.0f", rate, want)
+			if rate < 0.8*want || rate > 1.5*want {
+				t.Error("that is not what the manual says")
+			}
+		})
+	}
+}
+
 func TestAHotTopicDoesNotWaitForManySmallOnes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		d := (&day{costs: costs{sync: 2 * ms, describe: 500 * us, read: 3 * ms, roundTrip: 20 * ms}}).start(t)

@@ -1,6 +1,7 @@
 package day_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"testing"
@@ -25,6 +26,12 @@ func farCosts() costs {
 
 var compactedLoad = steadyLoad{topics: 1, partitions: 12, rate: 500, size: kB, costs: costs{sync: 5 * ms, roundTrip: 70 * ms, moreTrips: 5, isCompacted: true}}
 
+// wideLoad is 100 MB/s, which needs calls of more than 256 KiB to share its syncs.
+var wideLoad = steadyLoad{
+	topics: 1, partitions: 64, rate: 5000, size: 20 * kB,
+	costs: costs{sync: 5 * ms, roundTrip: 70 * ms, lineRate: 1000 * MB, diskRate: 1000 * MB},
+}
+
 var steadyLoads = []steadyLoad{
 	{topics: 1, partitions: 1, rate: 200, size: 100, costs: costs{sync: 10 * ms, roundTrip: 2 * ms}},
 	{topics: 1, partitions: 1, rate: 1000, size: kB, costs: costs{sync: 2 * ms, roundTrip: 70 * ms}},
@@ -37,6 +44,7 @@ var steadyLoads = []steadyLoad{
 	{topics: 100, partitions: 12, rate: 500, size: mixed, costs: farCosts()},
 	{topics: 1, partitions: 1, rate: 200, size: 100 * kB, otherTopics: 65, costs: farCosts()},
 	{topics: 1, partitions: 1, rate: 2, size: 200 * kB, otherTopics: 50, costs: farCosts()},
+	wideLoad,
 }
 
 func (l steadyLoad) String() string {
@@ -97,6 +105,39 @@ func TestRecordsArriveWithinTwiceTheFloor(t *testing.T) {
 			t.Logf("median %v, p99 %v, floor %v", delays.percentile(50), delays.percentile(99), floor)
 			if delays.percentile(99) > 2*floor+l.timeOfBytes(l.size) {
 				t.Errorf("99 %% of the records need up to %v, and %v are possible", delays.percentile(99), floor)
+			}
+		})
+	}
+}
+
+// The figures are limits in LIMITS.md.
+func TestABusyTopicOfManyPartitionsSharesItsSyncs(t *testing.T) {
+	for i, c := range []struct {
+		megabytes int
+		costs     costs
+		// limit is for the delay of 99 %, or 0 for twice the floor.
+		limit time.Duration
+	}{
+		{15, costs{sync: 20 * ms, roundTrip: 2 * ms}, 0},
+		{25, costs{sync: 10 * ms, roundTrip: 70 * ms}, 0},
+		{60, costs{sync: 5 * ms, roundTrip: 70 * ms}, 0},
+		{60, costs{sync: 20 * ms, roundTrip: 2 * ms}, 0},
+		{15, costs{sync: 50 * ms, roundTrip: 2 * ms}, 0},
+		{10, costs{sync: 20 * ms, roundTrip: 2 * ms, hasSmallCalls: true}, 150 * ms},
+		{15, costs{sync: 20 * ms, roundTrip: 2 * ms, hasSmallCalls: true}, 4 * sec},
+		{2, costs{sync: 100 * ms, roundTrip: 2 * ms}, 2 * sec},
+		{5, costs{sync: 100 * ms, roundTrip: 2 * ms}, 20 * sec},
+	} {
+		if i > 0 && !testsize.Full() {
+			continue
+		}
+		l := steadyLoad{topics: 1, partitions: 64, rate: 50 * c.megabytes, size: 20 * kB, costs: c.costs}
+		run(t, fmt.Sprint(l, "/hasSmallCalls=", l.hasSmallCalls), func(t *testing.T) {
+			delays, floor := l.play(t, true, max(8*sec, 5*c.limit))
+			p99, limit := delays.percentile(99), cmp.Or(c.limit, 2*floor)
+			t.Logf("99 %% of the records arrive within %v", p99)
+			if p99 > limit {
+				t.Errorf("want at most %v", limit)
 			}
 		})
 	}
@@ -166,4 +207,33 @@ func TestLiveTopicsBesideABatchThatOverloadsTheLine(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Small bursts let the answers grow, and then a large one comes.
+func TestLiveTopicsBesideALargeBurstAfterSmallOnes(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		d := &day{costs: usual()}
+		d.lineRate, d.roundTrip = 2*MB, 70*ms
+		d.start(t)
+		live, batch := d.create("live", 20, 6), d.create("batch", 1, 2)
+		d.mirror(live)
+		d.mirror(batch)
+		time.Sleep(3 * sec)
+		d.produce(live, 50, 200)
+		d.produce(batch, 2, 200)
+		time.Sleep(3 * sec)
+
+		began := time.Now()
+		for range 5 {
+			d.burst(batch, 1500*kB, 16*kB)
+			time.Sleep(3 * sec)
+		}
+		d.burst(batch, 10*MB, 16*kB)
+		time.Sleep(13 * sec)
+		p99 := d.delaysSince(live, began).percentile(99)
+		t.Logf("99 %% of the live records arrive within %v", p99)
+		if p99 > 2*sec {
+			t.Error("that is more than the manual says")
+		}
+	})
 }

@@ -30,6 +30,9 @@ type drawnDay struct {
 	// The backlog is that of new mirror topics. The line needs backlogLasts for it, or 0 for none.
 	oldTopics, oldPartitions, batchSize int
 	backlogLasts                        time.Duration
+	// The day ends with an interruption, unless interruptionLasts is 0.
+	interruption      interruption
+	interruptionLasts time.Duration
 }
 
 const hotSize = 100 * kB
@@ -65,7 +68,7 @@ func drawEvenDay(seed uint64) (d drawnDay) {
 	return d
 }
 
-// drawDay adds the kinds of logs, sources and topics to [drawEvenDay].
+// drawDay adds the kinds of logs, sources, topics and interruptions to [drawEvenDay].
 func drawDay(seed uint64) drawnDay {
 	d, r := drawEvenDay(seed), rand.New(rand.NewPCG(seed, 1))
 	d.syncsOnce, d.moreTrips = oneOf(r, false, true), oneOf(r, 0, 0, 5)
@@ -74,6 +77,7 @@ func drawDay(seed uint64) drawnDay {
 		d.topics, d.partitions = oneOf(r, 30, 60), 12
 	}
 	d.size, d.hotRate = oneOf(r, d.size, d.size, mixed), oneOf(r, 0, 0, 0, 50)
+	d.interruption, d.interruptionLasts = oneOf(r, pause, restart, outage), oneOf(r, 10*sec, time.Minute)
 
 	if d.size == mixed || d.hotRate > 0 { // large entries come in bursts, and a backlog takes half of the line
 		d.lineRate = max(4*(d.rate*d.size+d.hotRate*hotSize), 20*MB)
@@ -152,6 +156,16 @@ func (c *drawnDay) offsetLimit() time.Duration {
 	return 2*(offsetPeriod+time.Duration(writes)*oneAppend+c.delayLimit()) + 10*c.description()
 }
 
+// catchUpLimit is for the time after the interruption. The line and the disk have room for twice the load, so the
+// missed records need as long as the interruption has lasted; the limit allows twice that. The same goes for the
+// records of the time until the copying begins again, and for a backlog that is still there.
+func (c *drawnDay) catchUpLimit() time.Duration {
+	const nextAttempt = 10 * sec
+	compared := c.topics*c.partitions*32*kB + c.oldTopics*c.oldPartitions*c.batchSize
+	start := nextAttempt + c.timeOfBytes(compared) + 2*c.delayLimit()
+	return start + 2*(c.interruptionLasts+start+c.backlogLasts)
+}
+
 func (c drawnDay) play(t *testing.T) {
 	d := (&day{costs: c.costs, hasTasks: true, writesEachOffset: c.writesEachOffset}).start(t)
 	live, old := d.create("live", c.topics, c.partitions), d.create("old", c.oldTopics, c.oldPartitions)
@@ -162,13 +176,14 @@ func (c drawnDay) play(t *testing.T) {
 	if c.hotRate > 0 {
 		d.produce(hot, c.hotRate, hotSize)
 	}
+	stopRemoving := func() {}
 	if c.isCompacted {
-		d.clean(live, 15*sec)
+		stopRemoving = d.clean(live, 15*sec)
 	}
 	stop := d.produce(live, c.rate, c.size)
 	d.consume(live, c.groups)
 	if c.retention > 0 {
-		d.expire(live, c.retention, 5*sec)
+		stopRemoving = d.expire(live, c.retention, 5*sec)
 	}
 	time.Sleep(5 * sec)
 
@@ -210,6 +225,13 @@ func (c drawnDay) play(t *testing.T) {
 		t.Error("the lag is not true")
 	}
 	wantDone()
+
+	if c.interruptionLasts > 0 {
+		stopRemoving() // or else retention would cause a loss, and cleanings would be skipped
+		time.Sleep(c.delayLimit())
+		d.interrupt(c.interruption, c.interruptionLasts)
+		d.wantCatchUp(c.catchUpLimit(), c.delayLimit(), live, hot)
+	}
 
 	stop()
 	time.Sleep(c.delayLimit() + 5*sec + 2*time.Duration(c.moreTrips)*c.roundTrip)

@@ -14,9 +14,10 @@ type bulk struct{ topics, partitions, total, size int }
 // fixedDay is a day with recorded [figures]. Beside its live topics, it has at most one of a burst, a backlog and an
 // interruption.
 type fixedDay struct {
-	name  string
-	costs costs
-	live  load
+	name    string
+	costs   costs
+	configs []string // of the link
+	live    load
 	// A burst goes to mirror topics that have kept up. If smallBursts is not 0, five of so many bytes come before it.
 	burst       bulk
 	smallBursts int
@@ -28,7 +29,7 @@ type fixedDay struct {
 	isQuick bool
 }
 
-// line returns the costs of a line between two regions, and of a quick [host.MultiPartitionLog].
+// line returns the costs of a line between two regions, and of a quick [host.LargeAppendLog].
 func line(rate int) costs {
 	c := usual()
 	c.lineRate, c.diskRate, c.roundTrip, c.syncsOnce = rate, 1000*MB, 70*ms, true
@@ -88,6 +89,10 @@ func fixedDays() []fixedDay {
 		{name: "backlog/in-turn,narrow", costs: inTurn, live: light, backlog: narrow},
 		{name: "backlog/in-turn,wide", costs: inTurn, live: light, backlog: wide},
 		{name: "backlog/in-turn,disk=50MB", costs: inTurn.withDisk(50 * MB), live: light, backlog: wide},
+		{
+			name: "backlog/in-turn,small-reads", costs: inTurn.withDisk(50 * MB), live: light, backlog: wide,
+			configs: []string{"replica.fetch.max.bytes", "500000"},
+		},
 
 		{name: "pause/line=200kB", costs: line(200 * kB), live: load{4, 3, 10, 5 * kB}, interruption: pause},
 		{name: "pause/read=20ms", costs: near.withRead(20 * ms), live: busy, interruption: pause},
@@ -112,7 +117,7 @@ const (
 
 // play measures from the burst, from the beginning of the backlog, or from the end of the interruption.
 func (c *fixedDay) play(t *testing.T, seed uint64) (result figures) {
-	d := (&day{costs: c.costs, hasTasks: true, seed: seed}).start(t)
+	d := (&day{costs: c.costs, configs: c.configs, hasTasks: true, seed: seed}).start(t)
 	live := d.create("live", c.live.topics, c.live.partitions)
 	batch := d.create("batch", c.burst.topics, c.burst.partitions)
 	old := d.create("old", c.backlog.topics, c.backlog.partitions)

@@ -203,6 +203,11 @@ func (l multiPartitionLog) AppendPartitions(ctx context.Context, name string, ap
 	return slices.Repeat([]error{l.appendAndSync(ctx, name, appends)}, len(appends))
 }
 
+// largeAppendLog is a multiPartitionLog that is a [host.LargeAppendLog].
+type largeAppendLog struct{ multiPartitionLog }
+
+func (largeAppendLog) MaxAppendBytes() int { return 4 << 20 }
+
 func (l *costlyLog) Trim(ctx context.Context, name string, i int, start int64) error {
 	return l.after(ctx, l.sync, name, func(t *topic) {
 		p := &t.partitions[i]

@@ -40,8 +40,8 @@ type costs struct {
 	// hasOneQueue makes the reads of a log and the writes of its producers wait for each other. A read then also
 	// costs the time of its bytes at diskRate.
 	hasOneQueue bool
-	// syncsOnce makes the log a [host.MultiPartitionLog].
-	syncsOnce bool
+	// syncsOnce makes the log a [host.LargeAppendLog], or with hasSmallCalls only a [host.MultiPartitionLog].
+	syncsOnce, hasSmallCalls bool
 	// isCompacted applies to all topics.
 	isCompacted bool
 }
@@ -146,8 +146,11 @@ func (s *server) format(id string) {
 func (s *server) start() {
 	d := s.day
 	var log host.Log = s.log
-	if d.syncsOnce {
+	switch {
+	case d.syncsOnce && d.hasSmallCalls:
 		log = multiPartitionLog{s.log}
+	case d.syncsOnce:
+		log = largeAppendLog{multiPartitionLog{s.log}}
 	}
 	s.Copier = host.NewCopier(log, func(context.Context, *store.Link) (host.Source, error) { return remoteSource{s}, nil })
 	var err error
@@ -319,11 +322,25 @@ func (d *day) produce(to topics, rate, size int) (stop func()) {
 	})
 }
 
-// clean lets the cleaner of west visit each mirror topic once in a period. It removes nothing, but must never be skipped.
-func (d *day) clean(of topics, period time.Duration) {
-	ctx := d.t.Context()
+// repeatForEach is repeat with a goroutine for each topic, and a fixed pause.
+func (d *day) repeatForEach(of topics, period time.Duration, step func(name string)) (stop func()) {
+	ctx, stop := context.WithCancel(d.t.Context())
 	for _, name := range of.names {
-		visit := func() error {
+		go func() {
+			step(name)
+			for wait(ctx, period) == nil {
+				step(name)
+			}
+		}()
+	}
+	return stop
+}
+
+// clean lets the cleaner of west visit each mirror topic once in a period. It removes nothing, but must never be skipped.
+func (d *day) clean(of topics, period time.Duration) (stop func()) {
+	ctx := d.t.Context()
+	return d.repeatForEach(of, period, func(name string) {
+		d.measure(&d.cleanings, func() error {
 			isDue := d.west.log.ends(name) != nil
 			err := d.west.Compact(ctx, name, func() error {
 				isDue = false
@@ -334,29 +351,23 @@ func (d *day) clean(of topics, period time.Duration) {
 				return fmt.Errorf("the cleaning of %s was skipped", name)
 			}
 			return err
-		}
-		d.repeat(func() time.Duration {
-			d.measure(&d.cleanings, visit)
-			return period
 		})
-	}
+	})
 }
 
 // expire lets east remove the records of an age, once in that many seconds.
-func (d *day) expire(of topics, retention, period time.Duration) {
-	for _, name := range of.names {
-		trim := func(t *topic) {
-			for i := range t.partitions {
-				for p := &t.partitions[i]; p.start < p.end() && time.Since(p.stored[p.start]) > retention; {
-					p.start++
-				}
+func (d *day) expire(of topics, retention, period time.Duration) (stop func()) {
+	ctx := d.t.Context()
+	trim := func(t *topic) {
+		for i := range t.partitions {
+			for p := &t.partitions[i]; p.start < p.end() && time.Since(p.stored[p.start]) > retention; {
+				p.start++
 			}
 		}
-		d.repeat(func() time.Duration {
-			d.wantNoError(d.east.Expire(d.t.Context(), name, func() error { return d.east.log.after(d.t.Context(), d.sync, name, trim) }))
-			return period
-		})
 	}
+	return d.repeatForEach(of, period, func(name string) {
+		d.wantNoError(d.east.Expire(ctx, name, func() error { return d.east.log.after(ctx, d.sync, name, trim) }))
+	})
 }
 
 // consume lets each group commit the ends of one topic every second.
