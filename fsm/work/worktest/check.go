@@ -12,6 +12,7 @@ func checks() []check {
 		{"missing-rows", checkMissingRows},
 		{"whole-rows", checkWholeRows},
 		{"fresh-reads", checkFreshReads},
+		{"changed-links", checkChangedLinks},
 		{"next-revision", checkNextRevision},
 		{"links", checkLinks},
 		{"topics-of-a-link", checkTopicsOfALink},
@@ -35,6 +36,7 @@ func checks() []check {
 		{"view", checkView},
 		{"concurrent-views", checkConcurrentViews},
 		{"related-logs", checkRelatedLogs},
+		{"third-logs", checkThirdLogs},
 		{"readable", checkReadable},
 		{"send", checkSend},
 

@@ -2,6 +2,7 @@ package worktest
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"strings"
 
@@ -73,7 +74,10 @@ func checkWholeRows(e *env) {
 
 		inserted := e.newRow()
 		expectStored(inserted.store(edit))
-		inserted.become(fsm.Absent).expectRow(deletedRow)
+		if inserted.become(fsm.Absent).load().Revision == 0 {
+			e.fail(deletedRow, "LoadTopic finds no row after an Absent one was stored")
+		}
+		expectStored(inserted)
 		inserted.deleteLog().succeed(deletion)
 		inserted.expectRow(deletedRow)
 		expectStored(inserted.become(fsm.Regular))
@@ -99,6 +103,26 @@ func checkFreshReads(e *env) {
 			e.east.expectTopicsOf(allTopics, mainLink, t.row)
 		}
 		t.become(fsm.Regular).expectRow(freshReads)
+	}
+}
+
+func checkChangedLinks(e *env) {
+	e.need(e.east.SetLinkPaused != nil, "SetLinkPaused")
+	t := e.newRow()
+	for _, want := range []bool{true, false} {
+		expectPaused := func(demandedBy clause) {
+			if half := t.loadLink(mainLink); half.State.Paused != want || half.Config.Paused != want {
+				e.fail(demandedBy, "LoadLink returns %+v, want Paused %v in its State and its Config", half, want)
+			}
+		}
+
+		t.call(fmt.Sprintf("SetLinkPaused(%s, %v)", mainLink, want), func(ctx context.Context, _ *result) error {
+			return t.SetLinkPaused(ctx, mainLink, want)
+		}).must(adapter)
+		expectPaused(freshReads)
+		t.other.expectFreshView(freshView)
+		t.restart()
+		expectPaused(durableRows)
 	}
 }
 

@@ -37,11 +37,7 @@ func (e *env) checkLaggingSource(partition int, fenced link.MirrorStatus) {
 	}
 
 	source.become(fenced)
-	isFenced := lag.try(source.fence()).err == nil || lag.try(source.fence()).err == nil
-	if !isFenced {
-		lag.end()
-		source.fence().succeed(fence)
-	}
+	lag.succeed(fence, source.fence())
 	final := source.read()
 	lag.end()
 	if producer.wait().err == nil && !final.has(accepted) {
@@ -79,30 +75,32 @@ func (e *env) checkLaggingCut(partition int) {
 	lag := t.lag(partition)
 	defer lag.end()
 
-	if lag.try(t.truncate()).err != nil && lag.try(t.truncate()).err != nil {
-		lag.end()
-		t.truncate().succeed(cut)
-	}
+	lag.succeed(cut, t.truncate())
 	t.expectRecords(cut, want)
 	lag.end()
 	t.restart()
 	t.expectRecords(cut, want)
 }
 
-// despiteOffline makes a call twice while a partition is offline. If neither succeeds, it repeats the call afterwards.
-func (t *topic) despiteOffline(demandedBy clause, partition int, c call) result {
-	offline := t.takeOffline(partition)
-	defer offline.end()
-
+// succeed tries a call twice during the outage. If both fail, it ends the outage and repeats the call.
+func (o outage) succeed(demandedBy clause, c call) result {
 	for range 2 {
-		r := offline.try(c)
-		t.expectNoAlarm(missingSource, r)
+		r := o.try(c)
+		if r.hasFailed() || r.loss.HoldsUp(link.Promote) {
+			c.env.fail(missingSource, "%s returns %v in an outage, want an ordinary error", c.text, r)
+		}
 		if r.err == nil {
 			return r
 		}
 	}
-	offline.end()
+	o.end()
 	return c.succeed(demandedBy)
+}
+
+func (t *topic) despiteOffline(demandedBy clause, partition int, c call) result {
+	offline := t.takeOffline(partition)
+	defer offline.end()
+	return offline.succeed(demandedBy, c)
 }
 
 func checkOfflinePartitions(e *env) {

@@ -3,7 +3,6 @@ package worktest
 import (
 	"context"
 	"fmt"
-	"reflect"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/work"
@@ -18,8 +17,8 @@ func (t *topic) expectView(demandedBy clause, got fsm.PeerView) {
 	if len(got.Topic.StopOffsets) == 0 {
 		got.Topic.StopOffsets = nil
 	}
-	if !reflect.DeepEqual(got, want) {
-		t.env.fail(demandedBy, "View from %s returns\n  %+v, want\n  %+v", t.id, got, want)
+	if wrong := differences(got, want); wrong != "" {
+		t.env.fail(demandedBy, "View from %s returns a view with %s", t.id, wrong)
 	}
 }
 
@@ -115,16 +114,40 @@ func checkRelatedLogs(e *env) {
 			expectBothWays(t.create().fill(), false, "the log of "+t.id+" was deleted and created again")
 		}
 	}
+}
 
-	// A log that Fetch creates has a new id too: east has copied west's first log, and west's second one another topic.
-	west, east = e.reversed()
+// Topics with other names stand for those of a third cluster. Only a server with prefixes can copy them.
+func checkThirdLogs(e *env) {
+	e.west.createLink(otherLink, "east.")
+
+	// A Fetch replaces an old source id, and stores one for a former source topic.
+	for _, hasEastFetched := range []bool{false, true} {
+		east, west := e.mirrored()
+		west.reverse()
+		if hasEastFetched {
+			east.catchUp(replacedSource)
+		}
+
+		third := e.east.topic(e.unique("third"))
+		third.other = west
+		west.other = third
+		third.become(link.MirrorActive).catchUp(caughtUp).reverse()
+		third.writeAll(1)
+		west.catchUp(replacedSource)
+		west.other = east
+		why := fmt.Sprint("west has last copied a third log, and east has copied west: ", hasEastFetched)
+		east.expectRelated(sourceID, hasEastFetched, why)
+	}
+
+	// A log that Fetch creates has a new id too.
+	west, east := e.reversed()
 	east.catchUp(replacedSource).failOver()
 	west.delete()
-	west.other, _ = e.pairNamed(e.unique("invoices"))
+	west.other, _ = e.pairNamed(e.unique("third"))
 	west.other.create()
 	west.become(link.MirrorActive).catchUp(caughtUp)
 	west.other = east
-	expectBothWays(west, false, "the log of west is a new copy of another topic")
+	east.expectRelated(related, false, "the log of west is a new copy of a third log")
 }
 
 func checkReadable(e *env) {

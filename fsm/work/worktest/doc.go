@@ -13,6 +13,8 @@
 // server lacks a feature, leave its function in [Cluster] nil: go test -v then names each skipped check. A later
 // version may check more, and so fail a server that passed.
 //
+// A run takes about a second in memory, and some minutes on a real database. Raise go test's -timeout to repeat it.
+//
 // # What the kit does
 //
 // The kit stores rows in your Database, and calls your Brokers and your Peer, directly and through a Worker of its
@@ -26,7 +28,8 @@
 // # Checks that can miss a fault
 //
 //   - "In one step" (D8, D9, D10, B1, B2, B4, B5, B7): the kit can't stop your code between two local steps. It starts
-//     two calls with various delays, and finds a short window only by chance. Run it with -race, and with -count=20.
+//     two calls with various delays, and finds a short window only by chance. To raise that chance, repeat the
+//     races: -race -count=20 -run 'TestConformance/late-|TestConformance/concurrent-'.
 //   - A crash within a call (B7, B12, B30): the kit cancels the context at many points. That shows nothing if your code
 //     ignores the context.
 //   - Durability (D1, B3, B7, B10, B28) is checked only as far as your Restart loses what a crash would lose.
@@ -38,8 +41,8 @@
 //
 //   - P1: it knows neither your credentials nor a third cluster.
 //   - P6, for an error of the other cluster's Database: it can only make Receive reject a message, or drop the call.
-//   - B12, for a log that is related already: only a third cluster would notice an old source id.
-//   - B14, by leader epochs: a log need not have any, so the kit always changes the last copied record.
+//   - B14, by leader epochs: a log need not have any, so the kit always changes the last copied record. It lets
+//     Fetch append to the partitions that were not cut.
 //   - B16 and B17, for a partition that was still empty at the last Fetch: either clause may apply.
 //   - B19, for a log that starts before a gap again: the kit can't bring removed records back.
 //   - B20 and B23, for the filters in a link's configs: the kit's links copy every group.

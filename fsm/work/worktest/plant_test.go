@@ -14,6 +14,7 @@ type plant struct{ traits, check, clause string }
 var plants = []plant{
 	{"db-late-flush", "durable-rows", "D1"},
 	{"db-lagging-read", "whole-rows", "D2"},
+	{"db-caches-links", "changed-links", "D2"},
 	{"db-error-is-no-link", "cancelled-database-calls", "D3"},
 	{"db-missing-is-absent", "topic-without-row", "D4"},
 	{"db-skips-stopped", "topics-of-a-link", "D5"},
@@ -66,6 +67,7 @@ var plants = []plant{
 	{"ids-before-records", "replaced-during-fetch", "B11"},
 	{"source-id-after-log", "interrupted-fetch", "B12"},
 	{"source-id-after-log,own-timeout", "interrupted-fetch", "B12"},
+	{"source-id-never-replaced", "third-logs", "B12"},
 	{"fetch-ignores-shorter", "shorter-source", "B13"},
 	{"local-end-read-last", "concurrent-fetches", "B13"},
 	{"fetch-ignores-rewritten", "rewritten-source", "B14"},

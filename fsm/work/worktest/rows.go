@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/work"
@@ -22,6 +23,25 @@ func cloneRow(row fsm.Topic) fsm.Topic {
 }
 
 func isSameRow(a, b fsm.Topic) bool { return reflect.DeepEqual(cloneRow(a), cloneRow(b)) }
+
+// differences names the exported fields in which two structs differ, also those of nested structs.
+func differences[T any](got, want T) string {
+	return strings.Join(differingFields("", reflect.ValueOf(got), reflect.ValueOf(want)), "; ")
+}
+
+func differingFields(prefix string, got, want reflect.Value) (found []string) {
+	for i := range got.NumField() {
+		field, g, w := got.Type().Field(i), got.Field(i), want.Field(i)
+		switch {
+		case !field.IsExported():
+		case g.Kind() == reflect.Struct:
+			found = append(found, differingFields(prefix+field.Name+".", g, w)...)
+		case !reflect.DeepEqual(g.Interface(), w.Interface()):
+			found = append(found, fmt.Sprintf("%s%s %q, want %q", prefix, field.Name, fmt.Sprint(g), fmt.Sprint(w)))
+		}
+	}
+	return found
+}
 
 func (c *cluster) save(row fsm.Topic) call {
 	return c.call("SaveTopic("+describeRow(row)+")", func(ctx context.Context, _ *result) error {
@@ -51,8 +71,8 @@ func (t *topic) load() fsm.Topic {
 }
 
 func (t *topic) expectRow(demandedBy clause) {
-	if got := t.load(); !isSameRow(got, t.row) {
-		t.env.fail(demandedBy, "LoadTopic on %s returns\n  %+v, want\n  %+v", t.id, got, t.row)
+	if wrong := differences(cloneRow(t.load()), cloneRow(t.row)); wrong != "" {
+		t.env.fail(demandedBy, "LoadTopic(%s) on %s returns a row with %s", t.name, t.id, wrong)
 	}
 }
 

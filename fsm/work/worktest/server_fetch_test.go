@@ -94,7 +94,8 @@ func (s *server) prepareLog(ctx context.Context, t fsm.Topic) (partitions int, e
 			partitions = len(l.partitions)
 		}
 		s.grow(l, partitions)
-		if !s.has("source-id-after-log") {
+		keepsOldID := l.ids.source != "" && s.has("source-id-never-replaced")
+		if !keepsOldID && !s.has("source-id-after-log") {
 			l.ids.source = source.own
 		}
 		return nil

@@ -27,13 +27,14 @@ type server struct {
 	// callLock is held during whole calls, with the trait "locks-whole-calls".
 	callLock chan struct{}
 
-	mu        sync.Mutex
-	links     map[string]fsm.Half
-	rows      map[string]storedRow
-	history   map[string]fsm.Topic // each row ever stored, by describeRow
-	logs      map[string]*serverLog
-	views     map[string]cachedView
-	logsSoFar int
+	mu          sync.Mutex
+	links       map[string]fsm.Half
+	cachedLinks map[string]fsm.Half
+	rows        map[string]storedRow
+	history     map[string]fsm.Topic // each row ever stored, by describeRow
+	logs        map[string]*serverLog
+	views       map[string]cachedView
+	logsSoFar   int
 }
 
 type storedRow struct {
@@ -52,7 +53,7 @@ func startServers(network Network, traits ...string) (east, west Cluster) {
 		return &server{
 			traits: traits, id: id, network: network, callLock: make(chan struct{}, 1), links: map[string]fsm.Half{},
 			rows: map[string]storedRow{}, logs: map[string]*serverLog{}, views: map[string]cachedView{},
-			history: map[string]fsm.Topic{},
+			history: map[string]fsm.Topic{}, cachedLinks: map[string]fsm.Half{},
 		}
 	}
 	a, b := newServer("east"), newServer("west")
@@ -93,7 +94,10 @@ func (s *server) checkAndWrite(ctx context.Context, trait string, check, write f
 
 func (s *server) LoadLink(ctx context.Context, name string) (half fsm.Half, err error) {
 	err = s.step(ctx, func() error {
-		half = s.links[name]
+		if !s.has("db-caches-links") || !s.cachedLinks[name].State.Exists() {
+			s.cachedLinks[name] = s.links[name]
+		}
+		half = s.cachedLinks[name]
 		return nil
 	})
 	if s.has("db-error-is-no-link") {
@@ -174,6 +178,7 @@ func (s *server) RemoveLink(ctx context.Context, name string) error {
 		return nil
 	}, func() error {
 		delete(s.links, name)
+		delete(s.cachedLinks, name)
 		return nil
 	})
 }
@@ -260,6 +265,14 @@ func (s *server) cluster() Cluster {
 	c.Configs = func(ctx context.Context, topic string) (configs map[string]string, err error) {
 		err = s.inspect(ctx, topic, func(l *serverLog) { configs = maps.Clone(l.configs) })
 		return configs, err
+	}
+	c.SetLinkPaused = func(ctx context.Context, name string, isPaused bool) error {
+		return s.step(ctx, func() (err error) {
+			half := s.links[name]
+			half.Config.Paused = isPaused
+			s.links[name], err = half.FireLink(fsm.LinkEvent{Name: fsm.EventConfigChange}, fsm.LinkObservation{})
+			return err
+		})
 	}
 	c.Deny = func(ctx context.Context, _, topic string) error {
 		return s.inspect(ctx, topic, func(l *serverLog) { l.isDenied = true })

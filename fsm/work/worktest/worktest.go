@@ -26,6 +26,7 @@ type Network func(ctx context.Context, roundTrip func() error) error
 //
 // A function has taken effect when it returns nil. Partitions and offsets begin at 0. An argument t is the row that the
 // broker has read: use it, and don't load the row again, because the kit also plays brokers with outdated rows.
+// AddPartition, DeleteRecords, Compact and SetConfig always get the newest row, and need not check its revision.
 type Cluster struct {
 	_ struct{}
 
@@ -42,15 +43,16 @@ type Cluster struct {
 	// CreateLog creates the log of an ordinary topic, by clause B6. An existing log is no error.
 	CreateLog func(ctx context.Context, t fsm.Topic, partitions int) error
 	// Produce appends a producer's record at the next offset, by clause B4. It may return before the record is
-	// replicated. The kit repeats it after an error. An empty value is a tombstone, written only if Compact is set.
+	// replicated. The kit repeats it after an error, so it must then have appended nothing, unless the partition is
+	// lagging. An empty value is a tombstone, which the kit writes only if Compact is set.
 	Produce func(ctx context.Context, t fsm.Topic, partition int, key, value string) error
 	// Read returns the values of the replicated records, by partition and offset. An empty partition has an empty
 	// map, and a missing log has no partition and is no error. Read ignores the topic's row, and changes nothing.
 	Read func(ctx context.Context, topic string) ([]map[int64]string, error)
 
 	// Restart ends the cluster as a crash would, starts it from what is durable, and returns it when both clusters
-	// reach each other again. If you have replicas, let other ones lead. This function and all below may be nil, which
-	// skips the checks that need them.
+	// reach each other again. If you have replicas, let other ones lead. A database server may keep running.
+	// This function and all below may be nil, which skips the checks that need them.
 	Restart func(ctx context.Context) (Cluster, error)
 	// AddPartition adds an empty partition to a writable topic.
 	AddPartition func(ctx context.Context, t fsm.Topic) error
@@ -73,14 +75,18 @@ type Cluster struct {
 	// Configs returns the configs of a topic.
 	Configs func(ctx context.Context, topic string) (map[string]string, error)
 
+	// SetLinkPaused pauses or resumes this cluster's half of a link, as your API does.
+	SetLinkPaused func(ctx context.Context, name string, isPaused bool) error
 	// Deny changes this cluster's ACLs, so that the other cluster may not read a topic over a link.
 	Deny func(ctx context.Context, linkName, topic string) error
 	// CreateWithoutRow creates a topic that has no row, like one that is older than your control plane.
 	CreateWithoutRow func(ctx context.Context, topic string, partitions int) error
 	// SetLagging stops or resumes the replication of a partition. Meanwhile, Read works, but shows no new record:
-	// none is durable yet, whether a producer or Fetch has appended it.
+	// none is durable yet, whether a producer or Fetch has appended it. Such records count for the ends of
+	// StopMirroring, unless it removes them.
 	SetLagging func(ctx context.Context, topic string, partition int, isLagging bool) error
-	// SetOffline makes the broker of a partition unreachable, or reachable again.
+	// SetOffline makes the broker of a partition unreachable, or reachable again. Meanwhile, the kit does not call
+	// Read. A method of the Brokers may fail or wait, but one that succeeds must have done all its work.
 	SetOffline func(ctx context.Context, topic string, partition int, isOffline bool) error
 
 	// OnePartition means that a topic can't have several partitions.
@@ -90,9 +96,10 @@ type Cluster struct {
 	Timeout time.Duration
 }
 
-// Run runs each check in a subtest of its own, one after the other. For each, it calls start, which returns two new
-// clusters without links and topics, and registers their end with t.Cleanup. After a check has failed by
-// [Cluster].Timeout, Run stops, because each further check might wait as long.
+// Run runs about 70 checks, each in a subtest, one after the other. For each, it calls start, which returns two new
+// clusters without links and topics, and registers their end with t.Cleanup. So keep start cheap: give each cluster a
+// schema on a shared database server. After a check has failed by [Cluster].Timeout, Run stops, because each further
+// check might wait as long.
 func Run(t *testing.T, start func(t *testing.T, network Network) (east, west Cluster)) {
 	t.Helper()
 	for _, c := range checks() {

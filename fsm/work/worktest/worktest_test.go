@@ -53,7 +53,7 @@ func TestRightServersPass(t *testing.T) {
 	designs := [][]string{
 		{"locks-whole-calls", "waits-for-replicas", "retries", "ends-losses"},
 		{"rows-raise-revisions", "quick-replicas", "tiny-batches", "follows-source-start", "ends-losses"},
-		{"only-required-functions", "quick-replicas"},
+		{"only-required-functions", "quick-replicas", "source-by-local-name"},
 		{"one-partition", "tiny-batches", "own-timeout"},
 		{"plain"},
 	}
@@ -89,6 +89,13 @@ func TestAFailureNamesClauseHarmAndSteps(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("the failure lacks %q:\n%s", want, got)
 		}
+	}
+}
+
+func TestAFailureNamesTheWrongField(t *testing.T) {
+	const want = `a row with State.Verb "reversing-to-start", want "reversing-to-pause"`
+	if got := runCheck(t, "send", "send-drops-pause").failure; !strings.Contains(got, want) {
+		t.Errorf("the failure lacks %q:\n%s", want, got)
 	}
 }
 

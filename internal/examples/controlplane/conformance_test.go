@@ -3,6 +3,7 @@ package controlplane_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -42,7 +43,7 @@ func (p *process) start(id string) worktest.Cluster {
 
 		Restart: p.restart, AddPartition: b.AddPartition, DeleteRecords: b.DeleteRecords, Compact: b.Compact,
 		Commit: b.Commit, Offsets: b.Offsets, SetGroupActive: b.SetGroupActive,
-		SetConfig: b.SetConfig, Configs: b.Configs, Deny: b.Deny,
+		SetConfig: b.SetConfig, Configs: b.Configs, Deny: b.Deny, SetLinkPaused: p.setLinkPaused,
 		SetLagging: p.setHealth(controlplane.Lagging), SetOffline: p.setHealth(controlplane.Offline),
 		CreateWithoutRow: func(ctx context.Context, topic string, partitions int) error {
 			return b.CreateLog(ctx, fsm.Topic{Name: topic}, partitions)
@@ -67,6 +68,11 @@ func (p *process) createLink(_ context.Context, name, prefix string) error {
 	request := link.NewCreateRequest(configs...)
 	request.RemoteClusterID = other
 	return p.server.CreateLink(name, request.AppendJSON(nil))
+}
+
+func (p *process) setLinkPaused(_ context.Context, name string, isPaused bool) error {
+	const change = `{"data": [{"name": "cluster.link.paused", "value": "%v"}]}`
+	return p.server.AlterConfigs(name, fmt.Appendf(nil, change, isPaused))
 }
 
 // restart gives a new server only what the old one has stored.
