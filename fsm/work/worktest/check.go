@@ -39,6 +39,7 @@ func checks() []check {
 		{"third-logs", checkThirdLogs},
 		{"readable", checkReadable},
 		{"send", checkSend},
+		{"deletion", checkDeletion},
 
 		{"revisions", checkRevisions},
 		{"revisions-after-restart", checkRevisionsAfterRestart},
@@ -77,7 +78,6 @@ func checks() []check {
 		{"cut-offsets", checkCutOffsets},
 		{"active-groups", checkActiveGroups},
 
-		{"deletion", checkDeletion},
 		{"interrupted-deletion", checkInterruptedDeletion},
 		{"other-topics", checkOtherTopics},
 		{"durable-logs", checkDurableLogs},
