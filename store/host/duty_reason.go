@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync"
 	"time"
 
@@ -131,7 +130,7 @@ func (d *duty) showRecovery(ctx context.Context, a *scheduler.Attempt) (stop fun
 			}
 			err := a.CatchPanic(ctx, func() error { return d.showObstacle(ctx) })
 			if err = shared.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
-				a.Log(ctx, slog.LevelWarn, "the reason of a failure was not removed", slog.Any("error", err))
+				a.Warn(ctx, "the reason of a failure was not removed", err)
 			}
 		}
 	})

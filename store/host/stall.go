@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -88,7 +87,7 @@ func (d *duty) watchStall(ctx context.Context, a *scheduler.Attempt) (stop func(
 
 		err := a.CatchPanic(ctx, func() error { return d.lookForStall(ctx) })
 		if err = shared.IgnoreOvertaken(err); err != nil && ctx.Err() == nil {
-			a.Log(ctx, slog.LevelWarn, "the progress of a copy was not checked", slog.Any("error", err))
+			a.Warn(ctx, "the progress of a copy was not checked", err)
 		}
 		timer.Reset(condition.EndsPeriod)
 	})

@@ -17,23 +17,15 @@ type Warnings struct {
 	warned map[string]bool
 }
 
+// AllowOnce never ends the period.
+func (w *Warnings) AllowOnce(subject string) bool { return w.Allow(subject, time.Time{}) }
+
 // Allow ends a period after a minute.
 func (w *Warnings) Allow(subject string, now time.Time) bool {
-	return w.AllowAfterRecovery(subject, now, now)
-}
-
-// AllowOnce never ends the period.
-func (w *Warnings) AllowOnce(subject string) bool {
-	return w.AllowAfterRecovery(subject, time.Time{}, time.Time{})
-}
-
-// AllowAfterRecovery ends a period after a minute, if the last recovery was after its beginning. So a lasting fault has
-// one warning.
-func (w *Warnings) AllowAfterRecovery(subject string, recovered, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if w.warned == nil || recovered.After(w.began) && now.Sub(w.began) >= warningPeriod {
+	if w.warned == nil || now.Sub(w.began) >= warningPeriod {
 		w.began = now
 		w.warned = map[string]bool{}
 	}

@@ -27,15 +27,3 @@ func TestAllowOnceCountsEachSubject(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
-
-func TestAnotherWarningNeedsARecoveryAndAMinute(t *testing.T) {
-	var w pacing.Warnings
-	for _, step := range []struct {
-		recovered, now int64
-		want           bool
-	}{{0, 10, true}, {0, 500, false}, {10, 500, false}, {501, 502, true}, {503, 561, false}, {503, 562, true}, {503, 900, false}} {
-		if got := w.AllowAfterRecovery("a", time.Unix(step.recovered, 0), time.Unix(step.now, 0)); got != step.want {
-			t.Errorf("at second %d, after a recovery at %d: %v", step.now, step.recovered, got)
-		}
-	}
-}

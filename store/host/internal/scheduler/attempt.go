@@ -83,10 +83,12 @@ func (a *Attempt) NoteProgress() {
 func (a *Attempt) logRecovery() {
 	a.scheduler.mu.Lock()
 	recovers := a.task.hasWarned && a.task.subject != nil
-	a.task.hasWarned = false
+	if recovers {
+		a.scheduler.endWarning(a.task)
+	}
 	a.scheduler.mu.Unlock()
 
-	if recovers {
+	if recovers && a.task.isEndless {
 		a.Log(a.scheduler.ctx, slog.LevelInfo, "work of the host succeeds again")
 	}
 }
@@ -165,12 +167,25 @@ func (a *Attempt) ShowFailure(ctx context.Context, err error) {
 	}
 	unexplained := a.CatchPanic(ctx, func() error { return e.Explain(ctx, a, err, r.failures) })
 	if unexplained != nil && ctx.Err() == nil {
-		a.Log(ctx, slog.LevelWarn, "the reason of a failure was not stored", slog.Any("error", unexplained))
+		a.Warn(ctx, "the reason of a failure was not stored", unexplained)
 	}
 	a.explained = unexplained == nil
 }
 
 var errGoexit = errors.New("host: the call has ended its goroutine")
+
+// Warn logs an error that each attempt or each topic of a link may meet. It omits most repetitions.
+func (a *Attempt) Warn(ctx context.Context, message string, err error) {
+	if a.mayWarn(message, err) {
+		a.Log(ctx, slog.LevelWarn, message, slog.Any("error", err))
+	}
+}
+
+func (a *Attempt) mayWarn(message string, err error) bool {
+	about := a.task.Action.Describe()
+	kind := warningKind{link: about.Link, what: about.What, message: message}
+	return a.scheduler.warnings.Allow(kind, pacing.CauseOf(err, about.Topic), time.Now())
+}
 
 // Log logs a message with the description of the action. [Options].Redact gets the errors among attrs first.
 func (a *Attempt) Log(ctx context.Context, level slog.Level, message string, attrs ...slog.Attr) {

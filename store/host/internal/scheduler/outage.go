@@ -3,8 +3,6 @@ package scheduler
 import (
 	"container/list"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
 )
 
 // outage is the one back-off of a link whose other cluster does not answer. The tasks of its topics are
@@ -17,7 +15,6 @@ type outage struct {
 
 	refused  bool      // the last error was a rejected login
 	answered time.Time // when the held tasks were last released
-	warnings pacing.Warnings
 
 	scout  *Task // nil unless a scout is under way
 	scouts int   // that have failed in a row
@@ -65,9 +62,8 @@ func (s *Scheduler) leaveOutage(t *Task) {
 	}
 }
 
-// noteNoAnswer notes that a task has just failed because of the other cluster, and reports whether that
-// is worth a warning. An outage has one, however long it lasts, and more only if it comes and goes.
-func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
+// noteNoAnswer notes that a task has just failed because of the other cluster.
+func (s *Scheduler) noteNoAnswer(t *Task) {
 	s.joinOutage(t)
 	o, now := t.outage, time.Now()
 
@@ -81,8 +77,6 @@ func (s *Scheduler) noteNoAnswer(t *Task) (warns bool) {
 		o.nextAt = now.Add(pauses.After(o.scouts))
 		s.planScout(o)
 	}
-
-	return o.warnings.AllowAfterRecovery(o.link, o.answered, now)
 }
 
 // noteAnswer notes that a task has got further than to the error of the other cluster, if it had one.

@@ -47,6 +47,7 @@ type Scheduler struct {
 	opts       Options
 	began      time.Time
 	goroutines sync.WaitGroup
+	warnings   pacing.Causes[warningKind]
 
 	mu       sync.Mutex
 	subjects map[string]map[string]*subject // by kind and name
@@ -59,6 +60,9 @@ type Scheduler struct {
 	// lingering has the attempts that [Scheduler.Succeed] has not canceled.
 	lingering map[*subject][]*Attempt
 }
+
+// warningKind is the same for the warnings that the topics of a link share. message is empty for an attempt's error.
+type warningKind struct{ link, what, message string }
 
 // Subject names what a group of tasks is about, such as a topic. The tasks of a subject are replaced together, and
 // belong to one link and topic.
@@ -120,6 +124,17 @@ func (s *Scheduler) subjectOf(id Subject) *subject {
 		s.subjects[id.Kind][id.Name] = sub
 	}
 	return sub
+}
+
+// ActionOf returns the action of a subject's first task, or nil if it has none.
+func (s *Scheduler) ActionOf(id Subject) Action {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if sub := s.subjects[id.Kind][id.Name]; sub != nil && len(sub.tasks) > 0 {
+		return sub.tasks[0].Action
+	}
+	return nil
 }
 
 // Remove ends the tasks that a subject has for a link.
@@ -258,7 +273,7 @@ func (s *Scheduler) swapTasks(sub *subject, tasks []*Task, stop func(*Attempt)) 
 		about := t.Action.Describe()
 		t.hasTopic, t.isEndless, t.overtakes = about.Topic != "", about.Endless, about.Overtakes
 		s.setSetback(t, sub.failureOf(about.What))
-		t.hasWarned = sub.hasWarnedOf(about.What)
+		t.hasWarned = hasWarnedOf(sub.tasks, about.What)
 		t.mayShowOldReason = t.setback != nil || len(sub.tasks) == 0
 		if about.Topic != "" {
 			t.undone, t.due = s.undone.PushBack(t), time.Since(s.began)
@@ -266,6 +281,9 @@ func (s *Scheduler) swapTasks(sub *subject, tasks []*Task, stop func(*Attempt)) 
 	}
 	for _, t := range sub.tasks {
 		s.retire(t, stop)
+		if t.hasWarned && !hasWarnedOf(tasks, t.Action.Describe().What) {
+			s.endWarning(t)
+		}
 	}
 
 	s.counts.add(sub, -1)
@@ -295,9 +313,16 @@ func (sub *subject) failureOf(what string) *setback {
 	return nil
 }
 
-// hasWarnedOf reports whether the subject has a task of this kind with a warning and no recovery. Its successor logs that.
-func (sub *subject) hasWarnedOf(what string) bool {
-	return slices.ContainsFunc(sub.tasks, func(t *Task) bool { return t.hasWarned && t.Action.Describe().What == what })
+// hasWarnedOf reports whether a task of this kind has a warning and no recovery. Its successor logs that.
+func hasWarnedOf(tasks []*Task, what string) bool {
+	return slices.ContainsFunc(tasks, func(t *Task) bool { return t.hasWarned && t.Action.Describe().What == what })
+}
+
+// endWarning notes that the task in a warning no longer fails, so that the next failure of its kind is logged.
+func (s *Scheduler) endWarning(t *Task) {
+	about := t.Action.Describe()
+	t.hasWarned = false
+	s.warnings.NoteRecovery(warningKind{link: about.Link, what: about.What})
 }
 
 func (s *Scheduler) retire(t *Task, stop func(*Attempt)) {
@@ -336,7 +361,7 @@ func (s *Scheduler) cancel(a *Attempt) {
 	a.canceled = time.Now()
 	a.overdue = time.AfterFunc(pacing.HangsAfter, func() {
 		if !a.task.Action.Describe().Supervises { // it waits for the others, and then for the store
-			a.Log(s.ctx, slog.LevelWarn, "work of the host does not stop", slog.Any("error", errHangs))
+			a.Warn(s.ctx, "work of the host does not stop", errHangs)
 		}
 	})
 }
@@ -392,18 +417,20 @@ func (s *Scheduler) addSetback(a *Attempt, err error) reaction {
 	wasFinal := b.class == Final
 	b.add(err, s.opts.Classify(err), t.Action.Describe(), now.Sub(a.began), now)
 
-	r := reaction{class: b.class, failures: b.failures, warns: isPowerOfTwo(b.failures), explains: b.failures > 0 || t.mayShowOldReason}
+	r := reaction{class: b.class, failures: b.failures, explains: b.failures > 0 || t.mayShowOldReason}
 	t.mayShowOldReason = t.mayShowOldReason || b.failures > 0
 	if t.awaitsPeer() {
-		r.warns = s.noteNoAnswer(t)
+		s.noteNoAnswer(t)
 	} else {
 		s.noteAnswer(t)
 	}
 
-	if b.class == Final && !wasFinal { // there may be no later warning with the cause
-		r.warns = true
+	if b.class == Final { // each topic has its own warning, because there may be no later one with the cause
+		r.warns = !wasFinal
+	} else {
+		r.warns = b.failures > 0 && a.mayWarn("", err)
 	}
-	if r.warns && t.isEndless {
+	if r.warns {
 		t.hasWarned = true
 	}
 	return r

@@ -3,7 +3,6 @@ package scheduler
 import (
 	"cmp"
 	"hash/fnv"
-	"math/bits"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/backoff"
@@ -69,9 +68,6 @@ type setback struct {
 	// have worked for a long time first, so the shorter one is nearer to the timeout.
 	timeouts [2]time.Duration
 }
-
-// isPowerOfTwo selects the failures that are logged: the 1st, 2nd, 4th and so on.
-func isPowerOfTwo(n int) bool { return bits.OnesCount(uint(n)) == 1 }
 
 func (b *setback) add(err error, class Class, about Description, lasted time.Duration, now time.Time) {
 	b.err, b.class = err, class

@@ -89,7 +89,7 @@ type Task struct {
 	woken  bool // during the attempt
 	// mayShowOldReason is set if the work has failed, or comes from another process where it may have.
 	mayShowOldReason bool
-	// hasWarned is set from the warning about an endless task until its recovery is logged.
+	// hasWarned is set from a warning about the task until it succeeds.
 	hasWarned bool
 
 	setback *setback
