@@ -69,11 +69,11 @@ type Cluster struct {
 	working   atomic.Bool      // an iteration of Work runs
 	// hasTopicIDs is set once Topics has reported an id.
 	hasTopicIDs atomic.Bool
-	// peerWarnings and sealWarnings are counted by link, restoreWarnings by message.
-	peerWarnings, sealWarnings, restoreWarnings pacing.Warnings
-	// silentPeers has the id of each link whose other cluster has not answered since a warning.
-	silentPeers        sync.Map
-	sharedConfirmation lastConfirmation
+	// sealWarnings are counted by link, restoreWarnings and hostWarnings by message.
+	sealWarnings, restoreWarnings pacing.Warnings
+	hostWarnings                  pacing.Causes[string]
+	peerTroubles                  peerTroubles
+	sharedConfirmation            lastConfirmation
 	// unreadFences has the restoreID of each fence that this process has reported without the ends of its log.
 	unreadFences sync.Map
 	polled       polledRestores
@@ -125,7 +125,9 @@ func New(clusterID string, b kv.Backend, opts *Options) (*Cluster, error) {
 	c.reads = newSharedReads(c.backend)
 	c.writes = newWriteQueues(c)
 	c.newFences = pacing.NewSemaphore(maxNewFences(c.opts.MaxBatch))
-	c.roster = roster.New(roster.Config{Backend: c.exempt, Leases: kv.Leases(b), Key: c.rosterKey, Host: c.opts.Host, Warn: c.warnOfHost})
+	c.roster = roster.New(roster.Config{
+		Backend: c.exempt, Leases: kv.Leases(b), Key: c.rosterKey, Host: c.opts.Host, Warn: c.warnOfRetry,
+	})
 	if c.opts.Keyring != nil {
 		c.sealer = &sealer{c: c, keys: c.opts.Keyring, atStart: map[string]kv.Record{}, missing: map[string]missingKey{}, calls: map[string][]*keyCall{}}
 	}

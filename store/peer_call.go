@@ -3,12 +3,12 @@ package store
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -59,7 +59,8 @@ func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err er
 
 	connection, release := context.WithCancel(ctx)
 	p := &peerOfLink{c: c, id: l.ID, name: l.Name, configs: slices.Clone(l.Configs), stored: l.Revision != 0, expected: l.RemoteClusterID, release: release}
-	defer hostcall.Begin(ctx, "Dialer.Dial", p.expected)()
+	call, began := peerCall{name: "Dialer.Dial"}, realNow()
+	defer hostcall.Begin(ctx, call.name, p.expected)()
 	timeout := callAfter(c.opts.PeerTimeout, release)
 	p.Peer, err = c.opts.Dialer.Dial(connection, l)
 	switch inTime := timeout.Stop(); {
@@ -71,39 +72,34 @@ func (c *Cluster) dialOpened(ctx context.Context, l Link) (_ *peerOfLink, err er
 
 	if err != nil {
 		release()
-		return nil, peerError(ctx, p.fault(ctx, err))
+		return nil, peerError(ctx, p.fault(ctx, call, began, err))
 	}
 	return p, nil
 }
 
 // callPeer makes one call of the peer.
-func callPeer[T any](ctx context.Context, p *peerOfLink, name string, call func(context.Context) (T, error)) (T, error) {
-	defer hostcall.Begin(ctx, name, p.expected)()
+func callPeer[T any](
+	ctx context.Context, p *peerOfLink, call peerCall, do func(context.Context) (T, error),
+) (T, error) {
+	defer hostcall.Begin(ctx, call.name, p.expected)()
 	limited, cancel := context.WithTimeout(ctx, p.c.opts.PeerTimeout)
 	defer cancel()
 
-	answer, err := call(limited)
+	began := realNow()
+	answer, err := do(limited)
 	if err != nil && limited.Err() != nil && ctx.Err() == nil && !isPeerAnswer(err) {
 		err = hostcall.ErrPeerSilent
 	}
 	if err == nil || isPeerAnswer(err) {
-		p.noteAnswer(ctx)
+		p.logAnswer(ctx, call)
 	}
-	return answer, p.fault(ctx, err)
-}
-
-// noteAnswer logs the end of an outage that has had a warning.
-func (p *peerOfLink) noteAnswer(ctx context.Context) {
-	if _, wasSilent := p.c.silentPeers.LoadAndDelete(p.id); wasSilent {
-		p.c.opts.Logger.LogAttrs(ctx, slog.LevelInfo, "the other cluster of a link answers again",
-			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)))
-	}
+	return answer, p.fault(ctx, call, began, err)
 }
 
 // fault returns an error of the Dialer or the Peer without secrets. It also logs the error, unless it is an
-// answer of the other cluster, or the link has just had a warning.
-func (p *peerOfLink) fault(ctx context.Context, err error) error {
-	if err == nil || ctx.Err() != nil {
+// answer of the other cluster, or the caller has given up.
+func (p *peerOfLink) fault(ctx context.Context, call peerCall, began time.Time, err error) error {
+	if err == nil || ctx.Err() != nil && !errors.Is(context.Cause(ctx), errProbeTimeout) {
 		return err
 	}
 	text := err.Error()
@@ -111,12 +107,8 @@ func (p *peerOfLink) fault(ctx context.Context, err error) error {
 		err = &peerFault{err}
 	}
 	_, lacksField := errors.AsType[hostcall.MissingField](err)
-	if !isPeerAnswer(err) && !lacksField && (!p.stored || p.c.peerWarnings.Allow(p.name, realNow())) {
-		p.c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, "the other cluster of a link can't be reached",
-			slog.String("cluster", p.c.id), slog.String("link", escapeInvisible(p.name)), slog.String("error", err.Error()))
-		if p.stored {
-			p.c.silentPeers.Store(p.id, true)
-		}
+	if !isPeerAnswer(err) && !lacksField {
+		p.logFailure(ctx, call, began, err)
 	}
 	return err
 }
@@ -128,20 +120,27 @@ func isPeerAnswer(err error) bool {
 	})
 }
 
+var callOfClusterID = peerCall{name: "Peer.ClusterID"}
+
 func (p *peerOfLink) ClusterID(ctx context.Context) (string, error) {
-	return callPeer(ctx, p, "Peer.ClusterID", p.Peer.ClusterID)
+	return callPeer(ctx, p, callOfClusterID, p.Peer.ClusterID)
 }
 
 func (p *peerOfLink) Half(ctx context.Context, name string) (Half, error) {
-	return callPeer(ctx, p, "Peer.Half", func(ctx context.Context) (Half, error) { return p.Peer.Half(ctx, name) })
+	call := peerCall{name: "Peer.Half"}
+	return callPeer(ctx, p, call, func(ctx context.Context) (Half, error) { return p.Peer.Half(ctx, name) })
 }
 
 func (p *peerOfLink) PeerTopic(ctx context.Context, id link.ID, topic string) (PeerTopic, error) {
-	return callPeer(ctx, p, "Peer.PeerTopic", func(ctx context.Context) (PeerTopic, error) { return p.Peer.PeerTopic(ctx, id, topic) })
+	call := peerCall{name: "Peer.PeerTopic", topic: topic}
+	return callPeer(ctx, p, call, func(ctx context.Context) (PeerTopic, error) {
+		return p.Peer.PeerTopic(ctx, id, topic)
+	})
 }
 
 func (p *peerOfLink) Inbound(ctx context.Context, r PeerRequest) (PeerReply, error) {
-	return callPeer(ctx, p, "Peer.Inbound", func(ctx context.Context) (PeerReply, error) { return p.Peer.Inbound(ctx, r) })
+	call := peerCall{name: "Peer.Inbound", topic: r.Topic}
+	return callPeer(ctx, p, call, func(ctx context.Context) (PeerReply, error) { return p.Peer.Inbound(ctx, r) })
 }
 
 // jaasOption matches an option of a login module, and escape an escaped character in its value.

@@ -30,9 +30,9 @@ func (p *peerOfLink) confirmCluster(ctx context.Context) error {
 	case err != nil:
 		return err
 	case id == "" && p.expected != "":
-		return p.fault(ctx, errNoClusterID)
+		return p.fault(ctx, callOfClusterID, realNow(), errNoClusterID)
 	case id == p.c.id, id != p.expected && p.expected != "":
-		return p.fault(ctx, errOtherCluster)
+		return p.fault(ctx, callOfClusterID, realNow(), errOtherCluster)
 	}
 	p.confirmed = true
 	return nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -204,12 +205,14 @@ func (c *Cluster) Probe(ctx context.Context, name string) (ProbeResult, error) {
 // minProbeTime is the time that a context must leave for a probe whose silence counts as a failure.
 const minProbeTime = 500 * time.Millisecond
 
+var errProbeTimeout = fmt.Errorf("the probe has had no answer in time: %w", context.DeadlineExceeded)
+
 // probePeer ends before the deadline of ctx, so that there is time to store that the peer is silent.
 func (c *Cluster) probePeer(ctx context.Context, l *linkRecord) (both bool, err error) {
 	deadline, limited := ctx.Deadline()
 	if left := deadline.Sub(realNow()); limited && left > minProbeTime {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, left*3/4)
+		ctx, cancel = context.WithTimeoutCause(ctx, left*3/4, errProbeTimeout)
 		defer cancel()
 	}
 
@@ -223,6 +226,9 @@ func (c *Cluster) probePeer(ctx context.Context, l *linkRecord) (both bool, err 
 		return false, err
 	}
 	_, both, err = otherHalf(ctx, l, peer)
+	if err == nil {
+		peer.logProbe(ctx)
+	}
 	return both, err
 }
 
