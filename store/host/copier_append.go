@@ -209,7 +209,7 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival, un
 				return nil, err
 			default:
 				failed = append(failed, p)
-				k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("this cluster's log has failed: %w", err)))
+				k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("%w: %w", errAppendFailed, err)))
 				k.job.warnOfFailedAppend(ctx, p, err)
 			}
 		}

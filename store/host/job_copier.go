@@ -106,6 +106,9 @@ func (j *Job) copierCall() copierCall {
 	return j.checks.copierCall
 }
 
+// errAppendFailed marks the delay of a partition for which [Job.warnOfFailedAppend] is called.
+var errAppendFailed = errors.New("this cluster's log has failed")
+
 func (j *Job) warnOfFailedAppend(ctx context.Context, partition int, err error) {
 	if j.duty.host.appendWarnings.Allow(j.Link.Name, time.Now()) {
 		j.attempt.Log(ctx, slog.LevelWarn, "records were not appended, and are read again", slog.Any("error", err), slog.Int("partition", partition))

@@ -132,13 +132,28 @@ func (all *observations) of(m *store.Mirror) *observation {
 
 // find returns the observation of a topic, or nil.
 func (all *observations) find(m *store.Mirror) *observation {
-	all.mu.Lock()
-	defer all.mu.Unlock()
-
-	if o := all.byTopic[m.Topic]; o != nil && o.link == m.LinkID {
+	if o := all.named(m.Topic); o != nil && o.link == m.LinkID {
 		return o
 	}
 	return nil
+}
+
+// named is like find, for a topic of any link.
+func (all *observations) named(topic string) *observation {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	return all.byTopic[topic]
+}
+
+// listTroubled returns a copy of all.troubled, or nil if that is empty.
+func (all *observations) listTroubled() map[string]*observation {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+
+	if len(all.troubled) == 0 {
+		return nil
+	}
+	return maps.Clone(all.troubled)
 }
 
 // list returns the observations in no order.

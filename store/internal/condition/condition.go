@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
@@ -58,6 +59,8 @@ type Condition struct {
 	hasChecked, polls bool
 	// hasVerb is set while a verb is under way.
 	hasVerb bool
+	// isLinkDown is set while the topic shows that its link is UNAVAILABLE or FAILED.
+	isLinkDown bool
 	// interruptions counts the [Interrupted] events, and may wrap around.
 	interruptions uint16
 	// findings is nil until an event needs it, so that an idle topic whose source is never checked needs little memory.
@@ -150,6 +153,7 @@ func (e Stored) apply(c *Condition, now time.Time) {
 		c.edit().stored = trouble
 	}
 	c.hasVerb = m.State.Verb != fsm.Idle
+	c.isLinkDown = m.Status == link.MirrorSourceUnavailable || m.Status == link.MirrorLinkFailed
 	c.noteFence(m, now)
 	if e.Copies {
 		if !c.copies() {

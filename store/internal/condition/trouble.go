@@ -101,6 +101,40 @@ func (v View) Alarm(linkHasWorked bool) Alarm {
 	return Alarm{}
 }
 
+// HoldUp returns the error of the alarm that says why the topic is not copied, or nil. Unlike [View.Alarm], it skips
+// losses and long fences, which don't stop the copying.
+func (v View) HoldUp() error {
+	for _, t := range v.troubles() {
+		err := t.alarm.Err
+		switch {
+		case t.isYoung, t.kind == KindLongFence, err == errOverrun:
+			continue
+		case t.kind == KindSilence:
+			err = silence
+		case t.isStored && v.f.stored.hasLoss && t.kind == KindHang:
+			err = errors.New(v.f.stored.reason.Text)
+		case t.isStored && v.f.stored.hasLoss:
+			err = v.f.delays.alarm(v.now).Err
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// IsPastHoldUp reports whether a topic that had a [View.HoldUp] is copied again, or need not be. It is false while a
+// stored reason may still become an alarm again.
+func (v View) IsPastHoldUp() bool {
+	if v.c.isLinkDown || v.HoldUp() != nil {
+		return false
+	}
+	if stall := v.f.delays.worst(v.now); stall != nil {
+		return stall.Kind < logcheck.Stuck
+	}
+	return !v.c.copies() || v.f.stored == nil || v.f.stored.reason.Code == ""
+}
+
 // Reason returns what the API shows for an ACTIVE topic whose Fetch does not fail, or nil. An obstacle must have lasted
 // ReasonAfter, unless atOnce is set, as for a topic that already shows a reason.
 func (v View) Reason(atOnce bool) *logcheck.Reason {
@@ -152,6 +186,8 @@ type storedTrouble struct {
 	Alarm
 	reason logcheck.Reason
 	kind   Kind
+	// hasLoss is set if the alarm is that of a loss, whatever the reason is.
+	hasLoss bool
 	// mayBeRestart is set if a restart of a source broker can cause the reason.
 	mayBeRestart bool
 	// mayOverrun is set if the topic is being copied, and has skipped records that the source had removed. If that keeps
@@ -201,6 +237,7 @@ func troubleOf(m *store.Mirror, copies bool, before *storedTrouble, now time.Tim
 	t := &storedTrouble{
 		reason:       logcheck.Reason{Code: code, Text: message},
 		kind:         kind,
+		hasLoss:      m.Copy.Loss != "",
 		mayBeRestart: m.Copy.Loss == "" && (code == link.TaskUnknownTopicOrPartition || code == link.TaskInternalError),
 		mayOverrun:   mayOverrun,
 	}

@@ -3,6 +3,9 @@ package condition_test
 import (
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
@@ -41,5 +44,30 @@ func TestRankOfTroubles(t *testing.T) {
 		"a hang before a stored reason":    {storedReason("UNKNOWN", "no right"), wantAlarm("no right"), hangs, wantAlarm("Log.Append"), wantNew(runs, "Log.Append")},
 		"a stored hang before an obstacle": {obstacle, call, storedReason("INTERNAL_ERROR", appendHangs), wantReason("Log.Append")},
 		"an obstacle before a silence":     {obstacle, after(60 * second), wantReason("broken"), wantAlarm("neither read")},
+	}.run(t, answer, check(9, 9))
+}
+
+func TestHoldUps(t *testing.T) {
+	wantHoldUp := func(text string) step {
+		return wantText(func(v condition.View) string {
+			if err := v.HoldUp(); err != nil {
+				return err.Error()
+			}
+			return ""
+		}, text)
+	}
+	isPast, lasts := want(condition.View.IsPastHoldUp, true), want(condition.View.IsPastHoldUp, false)
+	loss := stored(link.MirrorActive, fsm.Idle, store.CopyState{Loss: "records are gone"})
+	readsFail := times(7, fail, check(9, 3), after(10*second))
+	stall := storedReason("INTERNAL_ERROR", "partition 0 is not copied: broken")
+	outage := stored(link.MirrorSourceUnavailable, fsm.Idle, begun)
+	scripts{
+		"reads fail":            {stall, readsFail, wantHoldUp("10.0.0.7"), lasts, noCause, check(9, 9), resume, isPast},
+		"a transaction is none": {stall, times(9, check(9, 3, 3), after(10*second)), wantHoldUp(""), isPast},
+		"a loss is none":        {loss, wantAlarm("are gone"), wantHoldUp(""), isPast},
+		"a loss hides none":     {loss, readsFail, wantHoldUp("10.0.0.7")},
+		"a reason, no alarm":    {stall, wantHoldUp(""), lasts},
+		"a pause ends one":      {stall, readsFail, pause, isPast},
+		"an outage does not":    {stall, readsFail, outage, lasts},
 	}.run(t, answer, check(9, 9))
 }
