@@ -27,7 +27,7 @@ import (
 
 var (
 	metricName = regexp.MustCompile(`clusterlink\w+`)
-	labelNames = regexp.MustCompile(`by \((.*?)\)|\$labels\.(\w+)`)
+	labelNames = regexp.MustCompile(`(?:by|without) \((.*?)\)|\$labels\.(\w+)`)
 )
 
 func TestTheRulesOfTheManualNameExportedSeries(t *testing.T) {
@@ -59,6 +59,23 @@ func TestTheRulesOfTheManualNameExportedSeries(t *testing.T) {
 			}
 		}
 	})
+}
+
+// When a link becomes UNAVAILABLE, its failures get another value of the label "what". An alert for each value would be
+// resolved then, and wait anew. TestTheLogOfAnHourOfTrouble of package host shows that their sum has no gap.
+func TestFailingWorkIsOneAlertWhateverFails(t *testing.T) {
+	rules := rulesOfManual(t)
+	i := slices.IndexFunc(rules, func(r rule) bool { return r.Alert == "ClusterLinkWorkFails" })
+	if i < 0 {
+		t.Fatal("the manual lacks the rule")
+	}
+
+	if want := "sum without (what) (clusterlink_run_failures) > 0"; rules[i].Expr != want {
+		t.Errorf("the expression is %q, want %q", rules[i].Expr, want)
+	}
+	if summary := rules[i].Annotations["summary"]; strings.Contains(summary, "$labels.what") {
+		t.Errorf("the summary %q needs a label that the sum lacks", summary)
+	}
 }
 
 type rule struct {
