@@ -209,7 +209,8 @@ func (k *copyCall) appendTo(ctx context.Context, ch *change, taken []arrival, un
 				return nil, err
 			default:
 				failed = append(failed, p)
-				k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, fmt.Errorf("%w: %w", errAppendFailed, err)))
+				cause := fmt.Errorf("%w: %w", errAppendFailed, err)
+				k.feed.rewind(a.cursor, a.from, Stalled(link.TaskInternalError, cause))
 				k.job.warnOfFailedAppend(ctx, p, err)
 			}
 		}

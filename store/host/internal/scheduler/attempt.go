@@ -130,7 +130,7 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 	case ctx.Err() != nil:
 	case err != nil:
 		a.ShowFailure(ctx, err)
-	default:
+	case next != NextLane && next != UntilAdmitted:
 		a.logRecovery()
 	}
 }
