@@ -117,11 +117,11 @@ func (s *script) markEditedFile(c *context, cmd *shellCommand, file string, isWh
 	var editor string
 	switch {
 	case mayPrecede(s.editedBy[file]):
-		editor = "the command " + fieldName(s.editedBy[file].name()) + ", which is given " + name + ","
+		editor = describeCommand(s.editedBy[file]) + ", which is given " + name + ","
 	case s.makefile != nil && s.isMadeByRule(file):
 		editor = "the rule that makes " + name
 	case mayPrecede(s.passedBy[file]):
-		c.NotApplied = "any edit of " + name + " by the command " + fieldName(s.passedBy[file].name())
+		c.NotApplied = "any edit of " + name + " by " + describeCommand(s.passedBy[file])
 		return
 	default:
 		return
@@ -131,6 +131,15 @@ func (s *script) markEditedFile(c *context, cmd *shellCommand, file string, isWh
 	if isWhollyRead {
 		c.ChangedBy = cmp.Or(c.ChangedBy, editor)
 	}
+}
+
+// describeCommand names a command for a message, unless its name is an expression or may be a secret.
+func describeCommand(cmd *shellCommand) string {
+	name := path.Base(strings.TrimLeft(cmd.name(), "@-+"))
+	if fieldName(name) != name {
+		return "a command"
+	}
+	return "the command " + name
 }
 
 // isMadeByRule reports whether a file may be a target of the makefile, also through a pattern or a variable.

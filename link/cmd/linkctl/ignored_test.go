@@ -39,6 +39,9 @@ func TestIgnoredConfigOfAnExistingLinkHasNoStep(t *testing.T) {
 		"mechanism":        {`[config["sasl.mechanism"]]`, login, all},
 		"prefix":           {`[config["cluster.link.prefix"]]`, `"cluster.link.prefix" = "a."`, all},
 		"unknown start":    {`[config["mirror.start.offset.spec"]]`, `"mirror.start.offset.spec" = var.s`, all},
+		"login for another address": {
+			`[config["sasl.jaas.config"]]`, login + `, "bootstrap.servers" = "north.example.com:9092"`, all,
+		},
 		"equal value": {
 			`[config["bootstrap.servers"]]`,
 			`"bootstrap.servers" = "east.example.com:9092", "security.protocol" = "SSL"`,

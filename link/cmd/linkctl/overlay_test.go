@@ -247,6 +247,23 @@ func TestPlanOfAConfigFileThatACommandGets(t *testing.T) {
 	}
 }
 
+func TestPlanNamesTheCommandThatGetsAConfigFile(t *testing.T) {
+	for name, c := range map[string]struct{ command, want string }{
+		"path":     {"./scripts/tune.sh", "any edit of link.config by the command tune.sh ["},
+		"variable": {`"$EDITOR"`, "any edit of link.config by a command ["},
+		"secret":   {"./hunTer2x", "any edit of link.config by a command ["},
+		"editor":   {"/usr/bin/perl -pi -e s/a/b/", "the command perl, which is given link.config"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			script := c.command + parts.Replace(" link.config\nCREATE FILE")
+			liveLink(t, fileTexts{"link.sh": script, "link.config": aclLines})
+			if _, _, notes := planOf("link.sh"); !strings.Contains(notes, c.want) {
+				t.Errorf("the notes of the plan lack %q:\n%s", c.want, notes)
+			}
+		})
+	}
+}
+
 func TestWarningChangesNoExitCode(t *testing.T) {
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip(err)
