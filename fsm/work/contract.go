@@ -55,7 +55,8 @@ type Database interface {
 }
 
 // Brokers hold the records of this cluster. Each method gets the topic as it is stored, or as it was stored earlier. A
-// slice of offsets has one for each partition, and an end is the offset of the next record.
+// slice of offsets has one for each partition, and an end is the offset of the next record. So a local end also counts
+// the records that are not replicated yet.
 //
 // B1 repeats: Any call may be repeated, also while the first one runs. No method modifies the slice in its topic.
 //
