@@ -143,9 +143,9 @@ func (h Half) FireLink(e LinkEvent, seen LinkObservation) (Half, error) {
 //
 // readable says whether your ACLs let the asking link read the topic; a creation needs it. mirroredThis says whether t
 // has mirrored the very topic that the asking cluster has now, and not a deleted one of the same name; a restore needs
-// it. Pass true if your clusters never use a topic's name again.
+// it. A constant true is unsafe once a name is used again, or a topic fails over before its first fetch.
 //
-// Otherwise, let each fetch store the id of its source topic with the local log, and let your transport send the asking
+// So let each fetch store the id of its source topic with the local log, and let your transport send the asking
 // topic's own id and stored source id. Pass true if either topic has the other's id as its source id. Both directions count,
 // because a topic that was reversed and paused has not fetched yet. If neither topic has ever fetched, pass false: the
 // restore would delete every record. Let a fetch into an existing log make the same check before it stores the id.

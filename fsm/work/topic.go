@@ -31,7 +31,8 @@ func (w *Worker) SetDeleteLog(deleteLog func(ctx context.Context, t fsm.Topic) e
 // had the name, CreateTopic first deletes that topic's log, and stores nothing if that fails.
 //
 // Create the log afterwards, with the revision of the result; see clause B6 of [Brokers]. After a crash, repeat that
-// step with the stored row, because a second CreateTopic is rejected with the code topic-exists.
+// step with the stored row, because a second CreateTopic is rejected with the code topic-exists. Repeat it only if that
+// row is [fsm.Regular]: a mirror topic would fail on a log that its Fetch has not created.
 func (w *Worker) CreateTopic(ctx context.Context, name string) (fsm.Topic, error) {
 	if w.deleteLog == nil {
 		return fsm.Topic{}, errNoDeleteLog
@@ -80,6 +81,7 @@ func (w *Worker) CreateMirror(ctx context.Context, linkName, source string) (fsm
 // [Worker.SetDeleteLog]. A name that no topic ever had is rejected with the code no-such-topic.
 //
 // After an error or a crash, call it again: for a stored [fsm.Absent] row, it only deletes the log, and returns nil.
+// Until then the log exists, and a mirror topic on another cluster may not notice the deletion.
 // Like any deletion by name, a repeated call also deletes a topic that was created in between.
 func (w *Worker) DeleteTopic(ctx context.Context, name string) error {
 	if w.deleteLog == nil {
