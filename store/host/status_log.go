@@ -34,6 +34,8 @@ type holdUpLog struct {
 	// seen has the hold-ups of the last look. One must be seen twice, because the stored reason of a failure outlasts
 	// that failure by a moment.
 	seen map[holdUp]map[string]error
+	// unwarned has the topics of the last look that no warning covers. Their errors may never have the same text twice.
+	unwarned map[string]bool
 	// warned has the hold-ups whose end is still to be logged.
 	warned map[holdUp]*heldTopics
 }
@@ -45,18 +47,43 @@ type heldTopics struct {
 
 // logHoldUps returns when ctx is done.
 func (h *host) logHoldUps(ctx context.Context) {
-	l := holdUpLog{host: h, warned: map[holdUp]*heldTopics{}}
+	l := holdUpLog{host: h, unwarned: map[string]bool{}, warned: map[holdUp]*heldTopics{}}
 	for sleep.For(ctx, holdUpPeriod) == nil {
 		found := h.findHoldUps()
 		for key, topics := range found {
 			if held := l.warned[key]; held != nil {
 				maps.Copy(held.topics, topics)
-			} else if l.seen[key] != nil {
+			} else if l.wasSeen(key, topics) {
 				l.warn(ctx, key, topics)
 			}
 		}
-		l.seen = found
+		l.remember(found)
 		l.logEnds(ctx)
+	}
+}
+
+// wasSeen reports whether the last look has found a hold-up too, if only with another text.
+func (l *holdUpLog) wasSeen(key holdUp, topics map[string]error) bool {
+	for topic := range topics {
+		if l.unwarned[topic] {
+			return true
+		}
+	}
+	return l.seen[key] != nil
+}
+
+func (l *holdUpLog) remember(found map[holdUp]map[string]error) {
+	l.seen = found
+	clear(l.unwarned)
+	for _, topics := range found {
+		for topic := range topics {
+			l.unwarned[topic] = true
+		}
+	}
+	for _, held := range l.warned {
+		for topic := range held.topics {
+			delete(l.unwarned, topic)
+		}
 	}
 }
 

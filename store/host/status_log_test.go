@@ -111,7 +111,7 @@ func (*night) fails() callFault {
 		if topic == "" {
 			return fmt.Errorf("port %d: I/O error", calls.Add(1))
 		}
-		return fmt.Errorf("/%s/%s/%d.log: I/O error", nightPassword, topic, calls.Add(1))
+		return fmt.Errorf("/%s/%s/0%x.log: I/O error", nightPassword, topic, calls.Add(1))
 	}
 }
 
@@ -295,6 +295,25 @@ func TestTopicsShareTheLinesOfATroubleEachTime(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAHoldUpIsLoggedIfNoTwoErrorsHaveTheSameWords(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNight(t, 1)
+		var calls atomic.Int64
+		n.begin("east Read", func(context.Context, string) error {
+			return fmt.Errorf("request %s: I/O error", strings.Repeat("x", int(calls.Add(1)%97)))
+		})
+		n.wantAlarmFor(2 * time.Minute)
+		n.repair()
+		time.Sleep(time.Minute)
+
+		log := n.west.take()
+		n.wantFirstAndLast(log, "I/O error", goesOn)
+		if warnings := strings.Count(log, "are held up"); warnings != 1 {
+			t.Errorf("the log has %d warnings, want 1:\n%s", warnings, log)
+		}
+	})
 }
 
 func TestAnotherTopicIsNamedWhenTheFirstIsPaused(t *testing.T) {

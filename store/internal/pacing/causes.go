@@ -3,6 +3,7 @@ package pacing
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -21,17 +22,13 @@ const (
 // Cause is what the errors of one trouble have in common.
 type Cause string
 
-// CauseOf returns the text of an error without the name of its topic, which may be empty, and without numbers, such as
-// ports and offsets.
+// wordWithDigit matches numbers and most ids, such as ports, offsets, hashes and UUIDs.
+var wordWithDigit = regexp.MustCompile(`[\w-]*\d[\w-]*`)
+
+// CauseOf returns the text of an error without the name of its topic, which may be empty, and without numbers and ids.
 func CauseOf(err error, topic string) Cause {
-	withoutDigit := func(r rune) rune {
-		if unicode.IsDigit(r) {
-			return -1
-		}
-		return r
-	}
 	text := fmt.Sprint(err) // it survives a panic of the method Error
-	return Cause(strings.Map(withoutDigit, withoutWord(text, topic)))
+	return Cause(wordWithDigit.ReplaceAllString(withoutWord(text, topic), ""))
 }
 
 // withoutWord removes a word from a text, except where it is a part of a longer one.

@@ -14,8 +14,9 @@ func TestACauseHasNoTopicAndNoNumbers(t *testing.T) {
 		text, topic string
 		want        pacing.Cause
 	}{
-		{"read /orders-3/17.log: I/O error", "orders", "read /-/.log: I/O error"},
+		{"read /orders-3/17.log: I/O error", "orders", "read //.log: I/O error"},
 		{`topic "t" is not there`, "t", `topic "" is not there`},
+		{"request 3f2a9c1e-beef-4d0a-9c1e-0a1b2c3d4e5f: read-only", "", "request : read-only"},
 		{"port 5432", "", "port "},
 	} {
 		if got := pacing.CauseOf(errors.New(c.text), c.topic); got != c.want {
