@@ -58,8 +58,8 @@
 //   - A breach of the rules of "loop" in Drain, or by a server that makes its checks with a context of its own. A wrong
 //     order of the descriptions if the mirror topic's does not wait for an append.
 //   - Wrong errors of a [host.MultiPartitionLog], because the kit can't make a disk fail.
-//   - Faults of a [host.LargeAppendLog] in calls of more than 4 MiB, or of more than it stores in 100 ms; and in any large
-//     call if the server rejects records of 60 kB.
+//   - Faults of a [host.LargeAppendLog] in calls of more than 4 MiB, or of more than it stores in 100 ms; and in any
+//     large call if the server rejects records of 60 kB.
 //   - A Truncate that empties a topic without ids, since it may have created it again.
 //   - Configs and offsets that the server copies without [host.Tasks], the replication factor of a new mirror topic,
 //     its configs unless the server calls SetConfigs, and the functions PrefixOfPeer and LinkTasks of

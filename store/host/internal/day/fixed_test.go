@@ -84,8 +84,14 @@ func fixedDays() []fixedDay {
 		{name: "backlog/trip=300ms", costs: far.withTrip(300 * ms), live: light, backlog: narrow},
 		{name: "backlog/read=20ms", costs: near.withRead(20 * ms), live: light, backlog: wide, isQuick: true},
 		{name: "backlog/read=100ms", costs: near.withRead(100 * ms), live: light, backlog: narrow},
-		{name: "backlog/sync=100ms", costs: far.withSync(100 * ms), live: light, backlog: bulk{1, 64, 400 * MB, 100 * kB}},
-		{name: "backlog/disk=20MB", costs: far.withDisk(20 * MB), live: light, backlog: bulk{20, 6, 600 * MB, 100 * kB}},
+		{
+			name: "backlog/sync=100ms", costs: far.withSync(100 * ms), live: light,
+			backlog: bulk{1, 64, 400 * MB, 100 * kB},
+		},
+		{
+			name: "backlog/disk=20MB", costs: far.withDisk(20 * MB), live: light,
+			backlog: bulk{20, 6, 600 * MB, 100 * kB},
+		},
 		{name: "backlog/in-turn,narrow", costs: inTurn, live: light, backlog: narrow},
 		{name: "backlog/in-turn,wide", costs: inTurn, live: light, backlog: wide},
 		{name: "backlog/in-turn,disk=50MB", costs: inTurn.withDisk(50 * MB), live: light, backlog: wide},
@@ -99,11 +105,23 @@ func fixedDays() []fixedDay {
 		{name: "pause/wide", costs: far.withSync(20 * ms), live: load{1, 64, 50, 200 * kB}, interruption: pause},
 		{name: "pause/in-turn", costs: inTurn, live: load{10, 6, 40, 200 * kB}, interruption: pause},
 		{name: "restart/line=10MB", costs: line(10 * MB), live: load{10, 6, 30, 100 * kB}, interruption: restart},
-		{name: "restart/read=100ms", costs: near.withRead(100 * ms), live: load{50, 3, 50, 200 * kB}, interruption: restart},
-		{name: "restart/append-only", costs: far.withAppendOnly(), live: load{1, 64, 50, 200 * kB}, interruption: restart},
-		{name: "outage/line=2MB", costs: line(2 * MB), live: load{4, 3, 20, 30 * kB}, interruption: outage, isQuick: true},
+		{
+			name: "restart/read=100ms", costs: near.withRead(100 * ms), live: load{50, 3, 50, 200 * kB},
+			interruption: restart,
+		},
+		{
+			name: "restart/append-only", costs: far.withAppendOnly(), live: load{1, 64, 50, 200 * kB},
+			interruption: restart,
+		},
+		{
+			name: "outage/line=2MB", costs: line(2 * MB), live: load{4, 3, 20, 30 * kB},
+			interruption: outage, isQuick: true,
+		},
 		{name: "outage/read=20ms", costs: near.withRead(20 * ms), live: busy, interruption: outage},
-		{name: "outage/sync=100ms", costs: far.withSync(100 * ms), live: load{10, 1, 30, 500 * kB}, interruption: outage},
+		{
+			name: "outage/sync=100ms", costs: far.withSync(100 * ms), live: load{10, 1, 30, 500 * kB},
+			interruption: outage,
+		},
 		{name: "outage/disk=20MB", costs: far.withDisk(20 * MB), live: load{10, 6, 30, 200 * kB}, interruption: outage},
 	}
 }
