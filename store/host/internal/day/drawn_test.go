@@ -163,7 +163,11 @@ func (c *drawnDay) catchUpLimit() time.Duration {
 	const nextAttempt = 10 * sec
 	compared := c.topics*c.partitions*32*kB + c.oldTopics*c.oldPartitions*c.batchSize
 	start := nextAttempt + c.timeOfBytes(compared) + 2*c.delayLimit()
-	return start + 2*(c.interruptionLasts+start+c.backlogLasts)
+
+	// The line is unused between two answers of that backlog.
+	sending, between := min(10*MB*sec/time.Duration(c.lineRate), sec), c.roundTrip+3*(c.read+c.describe)
+	backlog := time.Duration(float64(c.backlogLasts) * float64(sending+between) / float64(sending))
+	return start + 2*(c.interruptionLasts+start+backlog)
 }
 
 func (c drawnDay) play(t *testing.T) {
