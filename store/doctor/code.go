@@ -131,18 +131,18 @@ func isGroupInUseHere(e link.LinkTaskError) bool {
 	return e.ErrorCode == link.TaskConsumerGroupInUse && !groupOnOtherCluster.MatchString(e.ErrorMessage)
 }
 
-// cureMovedGroup follows the advice to stop consumers.
-const cureMovedGroup = " But if a group has moved to this cluster before a promotion, exclude it in " +
-	"consumer.offset.group.filters instead: once it stops, the sync sets it back to the source's offsets."
+// cureMovedGroup precedes the advice to stop consumers.
+const cureMovedGroup = "If a group has moved to this cluster before a promotion, exclude it in " +
+	"consumer.offset.group.filters, because a group that stops is set back to the source's offsets. "
 
-// exclusionCure returns an addition to the hint if a group on this cluster may hold up a promotion. The status is empty
+// exclusionCure returns the start of the hint if a group on this cluster may hold up a promotion. The status is empty
 // if it is unknown.
 func exclusionCure(status link.MirrorStatus, errors ...link.LinkTaskError) string {
 	mayBePromoted := status == "" || status == link.MirrorPendingStopped
 	if !mayBePromoted || !slices.ContainsFunc(errors, isGroupInUseHere) {
 		return ""
 	}
-	return cureMovedGroup
+	return cureMovedGroup + "Otherwise: "
 }
 
 // vague has the error codes whose hint is unspecific, so that the hint of any other error is preferred.

@@ -31,8 +31,8 @@ func TestCodes(t *testing.T) {
 	}
 }
 
-const orExclude = " But if a group has moved to this cluster before a promotion, exclude it in " +
-	"consumer.offset.group.filters instead: once it stops, the sync sets it back to the source's offsets."
+const offerToExclude = "If a group has moved to this cluster before a promotion, exclude it in " +
+	"consumer.offset.group.filters, because a group that stops is set back to the source's offsets. "
 
 func TestHintOffersToExcludeAGroupThatHoldsUpAPromotion(t *testing.T) {
 	inUse := func(message string) string {
@@ -55,7 +55,7 @@ func TestHintOffersToExcludeAGroupThatHoldsUpAPromotion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := examine(t, tt.listing)
-			if len(got) != 1 || strings.Contains(got[0], orExclude) != tt.want {
+			if len(got) != 1 || strings.Contains(got[0], offerToExclude) != tt.want {
 				t.Errorf("got %q, want one finding; with the offer: %t", got, tt.want)
 			}
 		})
@@ -66,8 +66,8 @@ func TestHintOffersToExcludeAGroupThatHoldsUpAPromotion(t *testing.T) {
 func TestGroupInUse(t *testing.T) {
 	const pending = `{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"PENDING_STOPPED"`
 	const inUse = `[{"error_code":"CONSUMER_GROUP_IN_USE_ERROR","error_message":"Consumer group 'billing' is in use."}]`
-	want := "warning dr/orders: the mirror topic is changing state: PENDING_STOPPED; blocked by CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster." +
-		" In a reverse, stop them on the other cluster too: until then, nobody can write to either topic." + orExclude
+	want := "warning dr/orders: the mirror topic is changing state: PENDING_STOPPED; blocked by CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | " + offerToExclude + "Otherwise: Stop the consumers of group billing on this cluster." +
+		" In a reverse, stop them on the other cluster too: until then, nobody can write to either topic."
 	for name, documents := range map[string][]string{
 		"in the answer":        {pending + `,"mirror_state_transition_errors":` + inUse + `}`},
 		"in a list of its own": {pending + `}`, inUse},
@@ -77,7 +77,7 @@ func TestGroupInUse(t *testing.T) {
 		}
 	}
 	task := `[{"task_name":"ConsumerOffsetSync","state":"ACTIVE","errors":` + inUse + `}]`
-	if got := examine(t, task); len(got) != 1 || got[0] != "warning /: task ConsumerOffsetSync reports CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | Stop the consumers of group billing on this cluster."+orExclude {
+	if got := examine(t, task); len(got) != 1 || got[0] != "warning /: task ConsumerOffsetSync reports CONSUMER_GROUP_IN_USE_ERROR: Consumer group 'billing' is in use. | "+offerToExclude+"Otherwise: Stop the consumers of group billing on this cluster." {
 		t.Errorf("%q", got)
 	}
 }

@@ -135,7 +135,7 @@ func TestHintsOfRejectedDryRuns(t *testing.T) {
 func TestHintForAGroupWithoutAName(t *testing.T) {
 	for _, message := range []string{"The mirror topic stays PENDING_STOPPED: CONSUMER_GROUP_IN_USE_ERROR.", "A consumer group of topic 'orders' is active."} {
 		findings := doctor.Examine(listed(t, strings.Replace(reasonsOf(message), "UNKNOWN", "CONSUMER_GROUP_IN_USE_ERROR", 1)))
-		if len(findings) != 1 || !strings.HasPrefix(findings[0].Cure, "Stop the consumers of the topic") {
+		if len(findings) != 1 || !strings.HasPrefix(findings[0].Cure, offerToExclude+"Otherwise: Stop the consumers of the topic") {
 			t.Errorf("%s: %+v", message, findings)
 		}
 	}

@@ -153,7 +153,7 @@ func (x *examiner) task(linkName string, t *link.LinkTask) {
 		text += " " + x.reason(e)
 	}
 	if reports {
-		x.add(codeTaskError, severity, linkName, "", text, cureOfAll(t.Errors)+exclusionCure("", t.Errors...))
+		x.add(codeTaskError, severity, linkName, "", text, exclusionCure("", t.Errors...)+cureOfAll(t.Errors))
 	}
 }
 
@@ -218,7 +218,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		for _, e := range blockers {
 			text += "; blocked by " + x.reason(e)
 		}
-		add(codeMirrorPending, validate.SeverityWarning, text, cureOfAll(blockers)+exclusionCure(s, blockers...))
+		add(codeMirrorPending, validate.SeverityWarning, text, exclusionCure(s, blockers...)+cureOfAll(blockers))
 	case s == link.MirrorActive, s == link.MirrorStopped, s == "", s.Overlay():
 	case s == link.MirrorPaused:
 		add(codeMirrorPaused, validate.SeverityInfo, "the mirror topic is paused and copies nothing", "To continue, resume it.")
@@ -249,7 +249,7 @@ func (x *examiner) mirror(d *link.MirrorData) {
 		if cure == "" && lossOf(d.TransitionErrors, link.Promote) == nil { // a loss has a finding and a hint of its own
 			cure = x.waitCure(d)
 		}
-		add(codeMirrorPending, validate.SeverityWarning, text, cure+x.reverseCure(d, errors)+exclusionCure(s, errors...))
+		add(codeMirrorPending, validate.SeverityWarning, text, exclusionCure(s, errors...)+cure+x.reverseCure(d, errors))
 	default:
 		add(codeStateUnknown, validate.SeverityWarning, "the mirror topic has the status "+string(s)+", which is unknown", "")
 	}
@@ -317,7 +317,10 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 	case other != nil && other.state == link.LinkPaused:
 		return "It waits for its link, which is paused: set cluster.link.paused=false."
 	}
-	const noCause = "The listing does not show what it waits for; a partition may have no leader. "
+	noCause := "The listing does not show what it waits for; a partition may have no leader. "
+	if d.MirrorStatus == link.MirrorPendingStopped {
+		noCause += cureMovedGroup
+	}
 	text := noCause + "If it is the offset sync, stop the consumers on this cluster whose groups are synced."
 	switch {
 	case d.MirrorStatus == link.MirrorPendingSynchronize:
@@ -335,9 +338,6 @@ func (x *examiner) waitCure(d *link.MirrorData) string {
 	}
 	if d.MirrorStatus == link.MirrorPendingStopped && (other == nil || !other.oneWay) {
 		text += " In a reversal, stop the consumers on both clusters."
-	}
-	if d.MirrorStatus == link.MirrorPendingStopped && lagOf(d) <= 0 {
-		text += cureMovedGroup
 	}
 	if isPlatform(x.l) {
 		return text + " If that does not help, the REST API of the brokers shows the reason: GET /kafka/v3/clusters/" + cmp.Or(x.l.LocalCluster, "ID") + "/links/" + cmp.Or(d.LinkName, "LINK") + "/mirrors/" + cmp.Or(d.MirrorTopicName, "TOPIC") + "?include_state_transition_errors=true"

@@ -79,7 +79,7 @@ func TestTasksInError(t *testing.T) {
 	}}}}
 	want := doctor.Finding{
 		Severity: validate.SeverityError, Link: "l", Text: "task ConsumerOffsetSync is in error INTERNAL_ERROR: odd CONSUMER_GROUP_IN_USE_ERROR",
-		Cure: "Stop the consumers of that group on this cluster." + orExclude, Code: "task-reports-error",
+		Cure: offerToExclude + "Otherwise: Stop the consumers of that group on this cluster.", Code: "task-reports-error",
 	}
 	if got := doctor.Examine(l); len(got) != 1 || got[0] != want {
 		t.Errorf("got %+v, want %+v", got, want)

@@ -66,7 +66,7 @@ func (x *examiner) unnamedReasons() {
 		case isLoss(e):
 			x.loss("", "", "", e)
 		case !blockersAreTold:
-			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+x.reason(e), cureOfReason(e)+exclusionCure("", e))
+			x.add(codeMirrorPending, validate.SeverityWarning, "", "", "a mirror topic waits because of "+x.reason(e), exclusionCure("", e)+cureOfReason(e))
 		}
 	}
 }
