@@ -110,7 +110,7 @@ func TestTheOutageGuideFailsOverAndBack(t *testing.T) {
 		o.fails(o.restore, "lost.txt")
 		o.succeeds(o.dryRun, "orders accepted, loses 1\nusers accepted, loses 0\n")
 		o.produce("east", "not-counted")
-		o.fails(o.restore, "loses 2")
+		o.fails(o.restore, "loses 2\nNOT DONE")
 		o.produce("east", "still-writable")
 
 		const losses = "orders accepted, loses 3\nusers accepted, loses 0\n"
@@ -140,6 +140,6 @@ func TestTheOutageGuideNoticesEachRejection(t *testing.T) {
 		o.fails(`west="$east"`+o.failover, "no topics")
 		o.fails(o.failover, "REJECTED orders: ")
 		o.server.Close()
-		o.fails(o.failover, "curl: ")
+		o.fails(o.failover, "no answer in JSON")
 	})
 }
