@@ -188,6 +188,11 @@ var (
 
 func TestTheLogOfAnHourOfTrouble(t *testing.T) {
 	const linkIsBack = "from=UNAVAILABLE to=ACTIVE"
+	sizes := []int{1}
+	if testsize.Full() && !testing.Short() { // under the race detector, 100 topics would exceed the package's time limit
+		sizes = append(sizes, 100)
+	}
+
 	refuses, fails, hangs := (*night).refuses, (*night).fails, (*night).hangs
 	for i, c := range []struct {
 		place, does string
@@ -213,7 +218,7 @@ func TestTheLogOfAnHourOfTrouble(t *testing.T) {
 		if testsize.OmitsIfShort(i, 13) {
 			continue
 		}
-		for _, topics := range testsize.Of([]int{1}, []int{1, 100}) {
+		for _, topics := range sizes {
 			bubbleRun(t, fmt.Sprintf("%s %s/%d", c.place, c.does, topics), func(t *testing.T) {
 				n := newNight(t, topics)
 				n.begin(c.place, c.fault(n))
