@@ -3,6 +3,7 @@ package hosttest
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
@@ -55,8 +56,10 @@ func (s lastGapSource) Read(ctx context.Context, request host.ReadRequest) (host
 func (multiLog) MaxAppendBytes() int { return 4 << 20 }
 
 func (l multiLog) AppendPartitions(ctx context.Context, topic string, appends []host.PartitionAppend) []error {
+	// The stories run at once, and the first failure is reported. So only a fault of large calls affects their story.
 	fault := l.fault
-	if len(appends) == 1 {
+	isOtherStory := strings.Contains(topic, "megabytes") && !strings.HasSuffix(fault, "MiB")
+	if len(appends) == 1 || isOtherStory {
 		fault = ""
 	}
 
