@@ -3,6 +3,8 @@ package reader_test
 import (
 	"errors"
 	"io/fs"
+	"os"
+	"path/filepath"
 	"testing"
 	"testing/fstest"
 
@@ -77,5 +79,33 @@ func TestMarkPatchedCleansOrRejectsAKey(t *testing.T) {
 		if by := f.Items[0].Context().ChangedBy; (err == nil) != isValid || (by != "") != isValid {
 			t.Errorf("for %s, got the patcher %q and the error %v", key, by, err)
 		}
+	}
+}
+
+func TestAKustomizationBehindASymbolicLinkCounts(t *testing.T) {
+	const unread = "kustomization.yaml (which can't be parsed)"
+	for target, want := range map[string]string{"inside.yaml": "", "../outside.yaml": unread, "missing.yaml": unread} {
+		t.Run(target, func(t *testing.T) {
+			dir := t.TempDir()
+			harmless := &fstest.MapFile{Data: []byte("resources: [links.yaml]")}
+			if err := os.CopyFS(dir, fstest.MapFS{"outside.yaml": harmless, "prod/inside.yaml": harmless}); err != nil {
+				t.Fatal(err)
+			}
+			if err := os.Symlink(target, filepath.Join(dir, "prod", "kustomization.yaml")); err != nil {
+				t.Skipf("this system makes no symbolic link: %v", err)
+			}
+			root, err := os.OpenRoot(filepath.Join(dir, "prod"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer root.Close()
+
+			folder := reader.NewFolder(root.FS())
+			file := folder.ReadFile("links.yaml", []byte(twoResources), reader.CFK)
+			folder.MarkKustomized(file)
+			if c := file.Items[0].Context(); c.ChangedBy != want || c.NotApplied == "" {
+				t.Errorf("got %+v, want a change by %q, and overlays that are not applied", c, want)
+			}
+		})
 	}
 }

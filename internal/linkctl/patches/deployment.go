@@ -139,7 +139,7 @@ func (s *search) deployedPaths(dir string) []string {
 	}
 
 	dir = path.Join(".", dir)
-	if KustomizationIn(s.repository, dir) != "" {
+	if file := KustomizationIn(s.repository, dir); file != "" && s.exists(file) {
 		return []string{dir}
 	}
 	return []string{dir, path.Join(dir, wildcard)}

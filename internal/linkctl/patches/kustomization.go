@@ -37,11 +37,12 @@ func isKustomization(text []byte, otherwise bool) bool {
 	return otherwise
 }
 
-// KustomizationIn returns the path of a folder's kustomization, "" if it has none.
+// KustomizationIn returns the path of a folder's kustomization, "" if it has none. A symbolic link counts even if it
+// can't be followed, because its content is then unknown.
 func KustomizationIn(folder fs.FS, dir string) string {
 	for _, name := range KustomizationNames() {
 		file := path.Join(dir, name)
-		if _, err := fs.Stat(folder, file); err == nil {
+		if _, err := fs.Lstat(folder, file); err == nil {
 			return file
 		}
 	}
