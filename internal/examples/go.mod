@@ -14,6 +14,12 @@ require (
 )
 
 require (
+	github.com/jackc/pgpassfile v1.0.0 // indirect
+	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
+	github.com/jackc/puddle/v2 v2.2.4 // indirect
+)
+
+require (
 	github.com/agext/levenshtein v1.2.1 // indirect
 	github.com/apparentlymart/go-textseg/v15 v15.0.0 // indirect
 	github.com/apparentlymart/go-textseg/v17 v17.0.1 // indirect
@@ -32,13 +38,17 @@ require (
 )
 
 require (
+	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270102094318-0714bebf5298
 	github.com/davecgh/go-spew v1.1.2-0.20180830191138-d8f796af33cc // indirect
 	github.com/go-json-experiment/json v1.27.2 // indirect
 	github.com/hashicorp/errwrap v1.0.0 // indirect
 	github.com/hashicorp/go-multierror v1.1.1 // indirect
+	github.com/jackc/pgx/v5 v5.14.1
 	github.com/looplab/fsm v1.0.3 // indirect
 	github.com/tidwall/btree v1.8.2 // indirect
 	golang.org/x/text v0.44.0 // indirect
 )
 
 replace github.com/clusterlink-go/clusterlink => ../..
+
+replace github.com/clusterlink-go/clusterlink/store/pgstore => ../../store/pgstore
