@@ -4,8 +4,8 @@ go 1.26.0
 
 require (
 	github.com/clusterlink-go/clusterlink v0.0.0-20270102094318-0714bebf5298
-	github.com/jackc/pgx/v5 v5.13.0
-	github.com/jackc/puddle/v2 v2.2.3
+	github.com/jackc/pgx/v5 v5.14.1
+	github.com/jackc/puddle/v2 v2.2.4
 )
 
 require (
