@@ -14,7 +14,9 @@ import (
 //
 // Reading is lenient: a member that is missing or null gets the zero value, enums keep
 // unknown values, and former names of members are accepted. Unknown members are kept in
-// Extra, and written after the others, sorted by name.
+// Extra, and written after the others, sorted by name. The tag of Extra has both names of
+// one option: go-json-experiment calls it embed, but under GOEXPERIMENT=jsonv2 it uses the
+// package of Go 1.26, which calls it inline.
 //
 // Writing follows the specification: members are in its order, and empty ones are null
 // or omitted.
@@ -39,7 +41,7 @@ type Metadata struct {
 	// ResourceName is not written if it is empty, as servers do.
 	ResourceName string `json:"resource_name"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // ListMetadata is the metadata of a list.
@@ -53,7 +55,7 @@ type ListMetadata struct {
 	// ResourceName is not written if it is empty.
 	ResourceName string `json:"resource_name"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // List is the API's answer with a list of items: [LinkData], [LinkConfigData],
@@ -66,7 +68,7 @@ type List[Item any] struct {
 	Metadata ListMetadata `json:"metadata"`
 	Data     []Item       `json:"data"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // list is a List without methods.

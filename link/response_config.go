@@ -34,7 +34,7 @@ type LinkConfigData struct {
 	// Reading sets it if it finds them.
 	OldNames bool `json:"-"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // linkConfigData is a LinkConfigData without methods.

@@ -28,7 +28,7 @@ type ErrorBody struct {
 	// Message is written as null if it is empty.
 	Message string `json:"message"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // errorBody is an ErrorBody without methods.

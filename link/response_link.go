@@ -37,7 +37,7 @@ type LinkData struct {
 	// CategoryCounts are nil if the server does not send them.
 	CategoryCounts []LinkCategory `json:"category_counts"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // LinkTask is one task of a link.
@@ -48,7 +48,7 @@ type LinkTask struct {
 	State    TaskState       `json:"state"`
 	Errors   []LinkTaskError `json:"errors"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // LinkTaskError is the error of a task, or the reason why a mirror topic stays in its
@@ -59,7 +59,7 @@ type LinkTaskError struct {
 	ErrorCode    TaskErrorCode `json:"error_code"`
 	ErrorMessage string        `json:"error_message"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // LinkCategory is the number of mirror topics in one category.
@@ -69,7 +69,7 @@ type LinkCategory struct {
 	StateCategory StateCategory `json:"state_category"`
 	Count         int           `json:"count"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // linkData is a LinkData without methods.

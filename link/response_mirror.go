@@ -23,7 +23,7 @@ type MirrorData struct {
 	// TransitionErrors are nil if the request did not ask for them.
 	TransitionErrors []LinkTaskError `json:"mirror_state_transition_errors"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // MirrorLag is the number of records by which one partition of a mirror topic lags
@@ -55,7 +55,7 @@ type AlterMirrorData struct {
 	MessagesTruncated *int64                `json:"messages_truncated"`
 	Partitions        []PartitionTruncation `json:"partition_level_truncation_data"`
 
-	Extra map[string]json.RawMessage `json:",embed"`
+	Extra map[string]json.RawMessage `json:",embed,inline"`
 }
 
 // PartitionTruncation is the part of one partition that truncate-and-restore removes.
