@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -72,7 +73,7 @@ func (c *cell) looplabName(to State) string {
 // [StepTask] return it. If you need no hooks, use [Half]: it is faster, and a Machine needs some kilobytes.
 //
 // A Machine is safe for concurrent use, and handles one event at a time. Its [Table] decides whether an event is accepted,
-// and looplab/fsm calls the hooks.
+// and looplab/fsm calls the hooks. The zero Machine is not usable: it has no state, and returns an error for each event.
 //
 // [NewMachine] creates a Machine for any table, from the name of a state. A table of your own that has all states and
 // events of [Mirror], [Link] or [Task] is treated like that table: see [Table.Extend] and [NewMirrorMachineBy].
@@ -206,7 +207,12 @@ func (m *Machine) store(s wholeState) {
 }
 
 // State returns the current state; in Enter and After hooks that is the new one.
-func (m *Machine) State() State { return State(m.under.Load().Current()) }
+func (m *Machine) State() State {
+	if m.table == nil {
+		return ""
+	}
+	return State(m.under.Load().Current())
+}
 
 // Fire carries out an event and returns the table's verdict. A no-op calls no hooks.
 // The error is ctx's own if ctx is done before the event begins, also while Fire waits for
@@ -227,6 +233,9 @@ func (m *Machine) Fire(ctx context.Context, e Event, f Facts) (Verdict, error) {
 func (m *Machine) fire(ctx context.Context, base *Table, e Event, described bool, step func(wholeState) (wholeState, Verdict)) (_ Verdict, err error) {
 	if err := ctx.Err(); err != nil {
 		return Verdict{}, err
+	}
+	if m.table == nil {
+		return Verdict{}, errors.New("fsm: the zero Machine is not usable: create one with NewMachine")
 	}
 	if caller, ok := ctx.Value(runningHook{}).(*hookCall); ok {
 		caller.await(m)

@@ -411,3 +411,20 @@ func TestLooplabDrawsATable(t *testing.T) {
 		}
 	}
 }
+
+func TestAZeroMachineReturnsAnErrorForEachEvent(t *testing.T) {
+	var m fsm.Machine
+	for name, fire := range map[string]func(context.Context) (fsm.Verdict, error){
+		"Fire":       func(ctx context.Context) (fsm.Verdict, error) { return m.Fire(ctx, "pause", 0) },
+		"FireMirror": func(ctx context.Context) (fsm.Verdict, error) { return m.FireMirror(ctx, fsm.MirrorEvent{}) },
+		"FireLink":   func(ctx context.Context) (fsm.Verdict, error) { return m.FireLink(ctx, fsm.LinkEvent{}) },
+		"FireTask":   func(ctx context.Context) (fsm.Verdict, error) { return m.FireTask(ctx, "pause", 0, "", "") },
+	} {
+		if _, err := fire(t.Context()); err == nil || !strings.Contains(err.Error(), "NewMachine") {
+			t.Errorf("%s returns %v, want an error that names the constructor", name, err)
+		}
+	}
+	if got := m.State(); got != "" {
+		t.Errorf("the state is %q, want none", got)
+	}
+}
