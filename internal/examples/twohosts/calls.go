@@ -54,11 +54,17 @@ func call[T any](ctx context.Context, to remote, method string, request any) (ze
 	case err = <-done:
 	}
 
-	if _, answered := errors.AsType[rpc.ServerError](err); err == nil || answered {
+	if isAnswer(err) {
 		return answer, err
 	}
 	to.network.forget(client)
 	return zero, fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
+}
+
+// isAnswer reports whether the result of a call comes from the other cluster, and not from a failed connection.
+func isAnswer(err error) bool {
+	_, rejected := errors.AsType[rpc.ServerError](err)
+	return err == nil || rejected
 }
 
 // Cluster has the methods that other clusters call. Each call has a goroutine, so a Read that waits delays no other.

@@ -12,18 +12,28 @@ import (
 	"maps"
 	"net"
 	"net/rpc"
+	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
+// The kernel keeps the connections of a frozen process open. So the side that sends requests also sends pings, and drops
+// a connection on which nothing arrives.
+const (
+	pingPeriod = time.Second
+	maxSilence = 5 * time.Second
+)
+
 // network has the connections to other clusters. It is for one machine: a real server needs TLS.
 type network struct {
 	login  [sha256.Size]byte
 	server *rpc.Server
+	dial   func(ctx context.Context, network, address string) (net.Conn, error)
 
 	mu       sync.Mutex
 	opened   map[destination]*rpc.Client
@@ -31,8 +41,8 @@ type network struct {
 }
 
 type destination struct {
-	address string
-	login   [sha256.Size]byte
+	addresses string // separated by commas
+	login     [sha256.Size]byte
 }
 
 // greeting is the first message of a connection. The answer is whether the login is accepted.
@@ -45,7 +55,7 @@ type greeting struct {
 
 func newNetwork(b *broker, password string) *network {
 	n := &network{
-		login: sha256.Sum256([]byte(password)), server: rpc.NewServer(),
+		login: sha256.Sum256([]byte(password)), server: rpc.NewServer(), dial: new(net.Dialer).DialContext,
 		opened: map[destination]*rpc.Client{}, accepted: map[link.ID]*rpc.Client{},
 	}
 	if err := n.server.Register(Cluster{b}); err != nil {
@@ -70,18 +80,53 @@ func (n *network) clientOf(ctx context.Context, l *store.Link) (*rpc.Client, err
 		return opened, nil
 	}
 
-	conn, err := open(ctx, to, link.ID{})
+	conn, _, err := n.openAny(ctx, to)
 	if err != nil {
 		return nil, err
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.opened[to] == nil {
-		n.opened[to] = rpc.NewClient(conn)
+		n.opened[to] = n.newClient(conn)
 	} else {
 		conn.Close() // another call was faster
 	}
 	return n.opened[to], nil
+}
+
+// newClient returns a client that is forgotten when its connection breaks or is silent.
+func (n *network) newClient(conn net.Conn) *rpc.Client {
+	client := rpc.NewClient(watchedConn{conn})
+	go func() {
+		err := pingUntilLost(client)
+		slog.Debug("a connection has ended", "address", conn.RemoteAddr(), "error", err)
+		n.forget(client)
+	}()
+	return client
+}
+
+// pingUntilLost calls a method that does not exist. Package rpc rejects it at once, even while the other cluster's
+// storage is slow, and that answer shows that the process runs.
+func pingUntilLost(client *rpc.Client) error {
+	for {
+		if err := client.Call("Connection.Ping", struct{}{}, nil); !isAnswer(err) {
+			return err
+		}
+		time.Sleep(pingPeriod)
+	}
+}
+
+// watchedConn closes itself if no byte arrives for maxSilence. A large answer may take any time.
+type watchedConn struct{ net.Conn }
+
+func (c watchedConn) Read(p []byte) (n int, err error) {
+	if err = c.SetReadDeadline(time.Now().Add(maxSilence)); err == nil {
+		n, err = c.Conn.Read(p)
+	}
+	if err != nil {
+		c.Close() // a blocked write would keep the client from failing its calls
+	}
+	return n, err
 }
 
 // forget closes a connection that has failed, so that the next call opens or awaits another.
@@ -99,40 +144,99 @@ func (n *network) offerConnection(ctx context.Context, l store.Link) error {
 		return nil
 	}
 
-	conn, err := open(ctx, destinationOf(&l), l.ID)
+	// This side can't send pings on the offered connection, and a half without work may send nothing. So a second
+	// connection watches the process. It is opened first: after a takeover between the two, it ends with the old process.
+	to := destinationOf(&l)
+	watched, address, err := n.openAny(ctx, to)
 	if err != nil {
 		return err
 	}
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	n.server.ServeConn(conn)
-	return errors.New("the other cluster has closed the connection")
+	defer watched.Close()
+	offered, err := n.open(ctx, address, greeting{to.login, l.ID})
+	if err != nil {
+		return err
+	}
+	defer offered.Close()
+
+	ended := make(chan error, 2)
+	go func() { ended <- pingUntilLost(rpc.NewClient(watchedConn{watched})) }()
+	go func() {
+		n.server.ServeConn(offered)
+		ended <- errors.New("the other cluster has closed the connection")
+	}()
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case err := <-ended:
+		return fmt.Errorf("the connection to %s is lost: %w", address, err)
+	}
 }
 
 func destinationOf(l *store.Link) destination {
-	address, _, _ := strings.Cut(l.Value("bootstrap.servers"), ",")
 	_, login, _ := validate.ParseJAAS(l.Value("sasl.jaas.config")) // without a login, the other cluster refuses
-	return destination{address, sha256.Sum256([]byte(login["password"]))}
+	return destination{l.Value("bootstrap.servers"), sha256.Sum256([]byte(login["password"]))}
+}
+
+// openAny returns a connection for requests to the first address that accepts the login. It tries all at once, because a
+// frozen process would use up the caller's time. The error matches [store.ErrPeerRefused] if a process has rejected the
+// login, and otherwise [store.ErrPeerUnreachable].
+func (n *network) openAny(ctx context.Context, to destination) (_ net.Conn, address string, _ error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	addresses := strings.Split(to.addresses, ",")
+	conns, errs := make([]net.Conn, len(addresses)), make([]error, len(addresses))
+	var attempts sync.WaitGroup
+	for i := range addresses {
+		addresses[i] = strings.TrimSpace(addresses[i])
+		attempts.Go(func() {
+			conns[i], errs[i] = n.open(ctx, addresses[i], greeting{Login: to.login})
+			if errs[i] == nil {
+				cancel()
+			}
+		})
+	}
+	attempts.Wait()
+
+	chosen := slices.Index(errs, nil)
+	for i, conn := range conns {
+		if conn != nil && i != chosen {
+			conn.Close()
+		}
+	}
+	switch err := errors.Join(errs...); {
+	case chosen >= 0:
+		return conns[chosen], addresses[chosen], nil
+	case errors.Is(err, store.ErrPeerRefused):
+		return nil, "", store.ErrPeerRefused
+	default:
+		return nil, "", err
+	}
 }
 
 // open connects and logs in. The error matches [store.ErrPeerUnreachable] or [store.ErrPeerRefused].
-func open(ctx context.Context, to destination, serves link.ID) (net.Conn, error) {
+func (n *network) open(ctx context.Context, address string, g greeting) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", to.address)
+	conn, err := n.dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
 	}
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	keepOpen := context.AfterFunc(ctx, func() { conn.Close() })
 
 	var welcome bool
-	err = binary.Write(conn, binary.BigEndian, greeting{to.login, serves})
+	err = binary.Write(conn, binary.BigEndian, g)
 	if err == nil {
 		err = binary.Read(conn, binary.BigEndian, &welcome)
 	}
+	if !keepOpen() {
+		err = ctx.Err()
+	}
+
 	switch {
 	case err != nil:
 		conn.Close()
-		return nil, fmt.Errorf("%w: %w", store.ErrPeerUnreachable, err)
+		return nil, fmt.Errorf("%w: %s does not answer the greeting: %w", store.ErrPeerUnreachable, address, err)
 	case !welcome:
 		conn.Close()
 		return nil, store.ErrPeerRefused
@@ -158,9 +262,13 @@ func (n *network) listen(l net.Listener) error {
 
 func (n *network) accept(conn net.Conn) error {
 	var g greeting
-	if err := binary.Read(conn, binary.BigEndian, &g); err != nil {
-		return err
+	timeout := time.AfterFunc(maxSilence, func() { conn.Close() })
+	err := binary.Read(conn, binary.BigEndian, &g)
+	timeout.Stop()
+	if err != nil {
+		return fmt.Errorf("no greeting: %w", err)
 	}
+
 	welcome := subtle.ConstantTimeCompare(g.Login[:], n.login[:]) == 1
 	if err := binary.Write(conn, binary.BigEndian, welcome); err != nil || !welcome {
 		return cmp.Or(err, errors.New("the password is wrong"))
@@ -176,6 +284,6 @@ func (n *network) accept(conn net.Conn) error {
 	if earlier := n.accepted[g.Serves]; earlier != nil {
 		earlier.Close()
 	}
-	n.accepted[g.Serves] = rpc.NewClient(conn)
+	n.accepted[g.Serves] = n.newClient(conn)
 	return nil
 }
