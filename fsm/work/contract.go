@@ -177,10 +177,12 @@ type Brokers interface {
 	// B28 cut: Truncate removes each partition's records at and after its offset, and skips a partition that is shorter
 	// or missing. It returns nil when every replica has done so durably.
 	//
-	// B29 copy anew: Truncate empties a partition that retention or compaction has changed, so that Fetch copies it
-	// from the source's start. Such a partition may lack old records that the source has, or start beyond the offset.
-	// In a compacted topic, a record that is cut off may have replaced an earlier one. If the source keeps less
-	// history, the partition loses its records before the source's start for good.
+	// B29 copy anew: Truncate empties a partition that compaction has changed, or that starts at or beyond its offset,
+	// so that Fetch copies it from the source's start. In a compacted topic, a record that is cut off may have replaced
+	// an earlier one. Truncate only cuts every other partition, even if retention has moved its start: an emptied one
+	// has no records to fail over to until they are copied again. A kept partition does not get back the older records
+	// that the source has. For the costs and what to do, see
+	// https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md#before-a-restore.
 	//
 	// B30 cut offsets: Truncate lowers the consumer offsets that are beyond the offsets.
 	Truncate(ctx context.Context, t fsm.Topic, offsets []int64) error

@@ -1,6 +1,7 @@
 package worktest
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -249,20 +250,39 @@ func checkProvedAndSuspectedGaps(e *env) {
 	expectNotPassed(mirror.storeLoss(link.LossProved).catchUp(gap))
 }
 
-// expectCopiedAnew restores a topic from which records of a partition were removed.
-func (t *topic) expectCopiedAnew(partition int) {
+// truncateToStop truncates a former source topic for a restore, and reports whether a partition has kept records. It
+// must have all its records below the cut, or none.
+func (t *topic) truncateToStop(partition int) (isKept bool) {
 	stops := slices.Clone(t.other.row.State.StopOffsets)
+	below := t.read().before(stops)[partition]
 	t.changeMetadata().restoring(stops)
 	for range 2 {
 		t.truncate().succeed(cut)
 		if log := t.read(); partition < len(log) && len(log[partition]) > 0 {
-			t.env.fail(copyAnew, "Truncate has kept %v of partition %d, want it empty", log[partition], partition)
+			isKept = true
+			if !maps.Equal(log[partition], below) {
+				t.env.fail(cut, "Truncate has kept %v of partition %d, want %v", log[partition], partition, below)
+			}
+		} else if isKept {
+			t.env.fail(repeats, "the second Truncate has emptied partition %d, which the first had kept", partition)
 		}
 		if t.Commit != nil && t.offsets(billing)[partition] > stops[partition] {
 			t.env.fail(cutOffsets, "group %s has the offsets %v, want at most %v", billing, t.offsets(billing), stops)
 		}
 	}
+	return isKept
+}
 
+// expectCopiedAnew restores a topic with a partition that Truncate must empty.
+func (t *topic) expectCopiedAnew(partition int) {
+	if t.truncateToStop(partition) {
+		t.env.fail(copyAnew, "Truncate has kept %v of partition %d, want it empty", t.read()[partition], partition)
+	}
+	t.expectRefilled()
+}
+
+// expectRefilled demands that an emptied partition gets all records of its source, without a loss.
+func (t *topic) expectRefilled() {
 	clear(t.removed)
 	t.other.writeAll(1)
 	t.become(link.MirrorActive).expectNoAlarm(firstCopy, t.fetchAll(copyAnew))
@@ -273,26 +293,45 @@ func checkTruncateAfterRetention(e *env) {
 	e.need(e.east.DeleteRecords != nil, "DeleteRecords")
 	for p := range e.partitions {
 		for _, c := range []struct {
-			uncopied        int
 			startAfterStop  int64
 			isSourceTrimmed bool
-		}{{2, -1, false}, {0, -1, false}, {2, 0, false}, {2, 1, false}, {2, 2, true}, {1, -1, true}} {
+		}{{0, false}, {1, false}, {2, true}} {
 			former, stopped := e.mirrored()
 			stopped.failOver()
-			former.write(p, c.uncopied).trim(p, stopped.ends[p]+c.startAfterStop)
+			former.write(p, 2).trim(p, stopped.ends[p]+c.startAfterStop)
 			if c.isSourceTrimmed {
 				stopped.trim(p, 1)
 			}
 			former.expectCopiedAnew(p)
 		}
+		e.checkStartBelowCut(p)
 	}
 
 	// The emptied partition has been copied before, and its next copy is a first one again.
 	stopped, former := e.mirrored()
 	former.reverse()
 	stopped.catchUp(caughtUp).failOver().trim(0, 2)
-	former.trim(0, 1)
+	former.write(0, 1).trim(0, former.ends[0])
 	former.expectCopiedAnew(0)
+}
+
+// checkStartBelowCut restores a partition that B29 keeps. The server may empty it instead; see the package's comment.
+func (e *env) checkStartBelowCut(partition int) {
+	for _, c := range []struct {
+		uncopied    int
+		sourceStart int64
+	}{{2, 0}, {0, 0}, {1, 1}, {1, 2}} {
+		former, stopped := e.mirrored()
+		stopped.failOver().trim(partition, c.sourceStart)
+		former.write(partition, c.uncopied).trim(partition, 1)
+		if !former.truncateToStop(partition) {
+			former.expectRefilled()
+			continue
+		}
+
+		stopped.writeAll(1)
+		former.become(link.MirrorActive).catchUp(cut)
+	}
 }
 
 func checkTruncateAfterCompaction(e *env) {

@@ -97,6 +97,8 @@ var plants = []plant{
 	{"fence-skips-offline", "offline-partitions", "B27"},
 	{"truncate-off-by-one", "truncate", "B28"},
 	{"truncate-skips-offline", "offline-partitions", "B28"},
+	{"truncate-counts-from-start", "truncate-after-retention", "B28"},
+	{"truncate-moves-start", "truncate-after-retention", "B28"},
 	{"truncate-keeps-trimmed", "truncate-after-retention", "B29"},
 	{"truncate-keeps-compacted", "truncate-after-compaction", "B29"},
 	{"truncate-keeps-offsets", "cut-offsets", "B30"},

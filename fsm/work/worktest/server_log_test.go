@@ -340,8 +340,15 @@ func (s *server) Truncate(ctx context.Context, t fsm.Topic, offsets []int64) err
 	return s.change(ctx, "truncate", t, func(l *serverLog) error {
 		for i, p := range l.partitions {
 			switch {
-			case p.start > 0 && !s.has("truncate-keeps-trimmed"), p.isCompacted && !s.has("truncate-keeps-compacted"):
+			case p.start >= offsets[i] && !s.has("truncate-keeps-trimmed"),
+				p.isCompacted && !s.has("truncate-keeps-compacted"),
+				p.start > 0 && s.has("truncate-empties-trimmed"):
 				*p = serverPartition{}
+			case p.start > 0 && s.has("truncate-moves-start"):
+				p.cut(offsets[i])
+				p.trim(offsets[i] - 1)
+			case s.has("truncate-counts-from-start"):
+				p.cut(p.start + offsets[i])
 			case s.has("truncate-off-by-one"):
 				p.cut(offsets[i] + 1)
 			default:

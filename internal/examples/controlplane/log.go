@@ -79,6 +79,8 @@ type Partition struct {
 	Offsets map[string]int64
 	// HasBegun is set by the first copy or the first producer. Until then, a gap is no loss (B17).
 	HasBegun bool
+	// WasCompacted is set once compaction has removed a record. A gap does not show that, because a loss leaves one too.
+	WasCompacted bool
 	// GapVersion rises whenever the partition gets a gap. SourceGapVersion is that of the source at the first copy. As
 	// long as the source keeps it, all its gaps are older than that copy.
 	GapVersion, SourceGapVersion int
@@ -110,7 +112,7 @@ func (p *Partition) lowerOffsets(limit int64) {
 func (p *Partition) truncate(offset int64) {
 	p.lowerOffsets(offset) // B30
 
-	if int64(len(p.Records)) < p.End { // B29: retention or compaction has removed records
+	if p.WasCompacted || p.Start >= offset { // B29
 		*p = Partition{Offsets: p.Offsets, GapVersion: p.GapVersion + 1}
 		return
 	}
@@ -130,6 +132,7 @@ func (p *Partition) compact() {
 		return r.Offset < p.HighWatermark && (r.Offset < last[r.Key] || r.Value == "")
 	})
 	if len(p.Records) < before {
+		p.WasCompacted = true
 		p.GapVersion++
 	}
 }
