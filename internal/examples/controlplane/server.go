@@ -49,5 +49,6 @@ func (s *Server) Produce(ctx context.Context, topic string, partition int, key, 
 	if err != nil {
 		return err
 	}
+	t.Name = topic // a topic without a row has only a status (D4)
 	return s.Broker.Produce(ctx, t, partition, key, value)
 }

@@ -32,6 +32,19 @@ func TestARepeatedRequestEndsAnInterruptedCreation(t *testing.T) {
 	}
 }
 
+// The topic is older than the control plane, so it has a log and no row (D4).
+func TestATopicWithoutARowAcceptsProducers(t *testing.T) {
+	ctx := t.Context()
+	east, _ := newServers()
+	err := errors.Join(east.Broker.CreateLog(ctx, fsm.Topic{Name: orders}, 1), east.Produce(ctx, orders, 0, "key", "a"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if partitions, err := east.Broker.Read(ctx, orders); err != nil || partitions[0][0] != "a" {
+		t.Errorf("the topic has %v (%v), want the record a", partitions, err)
+	}
+}
+
 func TestOldGapsAreNoLossInALaterBatch(t *testing.T) {
 	ctx := t.Context()
 	east, west := newServers()
