@@ -13,6 +13,7 @@ import (
 var ErrConflict = errors.New("work: the topic or its link was changed meanwhile")
 
 // Database stores the states of one cluster. It has a row for each link and for each topic, with the name as the key.
+// Names of links and topics are case-sensitive.
 //
 // D1 durable: Each method is a transaction of its own, and a write is durable when it returns.
 //
@@ -36,7 +37,8 @@ type Database interface {
 
 	// SaveTopic stores a topic.
 	//
-	// D6 whole row: Every field of t is stored.
+	// D6 whole row: Every field of t is stored. The name of a topic or a link has up to 249 characters, and the state
+	// can have an offset for each partition, so don't limit the size of a row.
 	//
 	// D7 deleted topic: A row with the status [fsm.Absent] is stored like any other, and is never removed.
 	//
@@ -148,7 +150,8 @@ type Brokers interface {
 
 	// Describe returns the state of the local log.
 	//
-	// B22 ends: ends has the end of each partition. If an end is unknown, Describe returns an error.
+	// B22 ends: ends has the end of each partition, with the records that are not replicated yet. If an end is unknown,
+	// Describe returns an error.
 	//
 	// B23 idle groups: groupsIdle means that no consumer group whose offsets the link copies has a member on this
 	// cluster.

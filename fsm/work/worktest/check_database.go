@@ -13,6 +13,9 @@ import (
 // beyondLimit is just above the usual limits of a page or a batch.
 const beyondLimit = 1001
 
+// widePartitions is the number of partitions of the largest row.
+const widePartitions = 1000
+
 // newRow begins a case with a topic of east that has no row yet.
 func (e *env) newRow() *topic {
 	t, _ := e.pairNamed(e.newCase())
@@ -87,6 +90,45 @@ func checkWholeRows(e *env) {
 	upper := e.east.topic(strings.ToUpper(updated.name))
 	upper.row.State.Status = fsm.Absent
 	upper.expectRow(missingTopic)
+}
+
+func checkLargeRows(e *env) {
+	// expectFits makes one attempt, because a row that does not fit would only use up the timeout.
+	expectFits := func(t *topic, state fsm.MirrorState) {
+		t.row = t.joining(t.linkName)
+		t.row.State = state
+		e.note("the next row has a name of %d characters, a link of %d, and %d stop offsets",
+			len(t.name), len(t.linkName), len(state.StopOffsets))
+		t.save(t.row).must(wholeRow)
+		t.expectRow(wholeRow)
+	}
+	active := fsm.MirrorState{Status: link.MirrorActive}
+	wide := fsm.MirrorState{Status: link.MirrorStopped, Cause: fsm.FailedOver, Sequence: 1}
+	for p := range int64(widePartitions) {
+		wide.StopOffsets = append(wide.StopOffsets, 1<<40+p)
+	}
+	if e.east.OnePartition {
+		wide.StopOffsets = wide.StopOffsets[:1]
+	}
+
+	inserted := e.newRow()
+	expectFits(inserted, wide)
+
+	// The names differ only in their last character, so a key that is cut short shows.
+	for _, last := range []string{"a", "b"} {
+		name := strings.Repeat("n", link.MaxTopicLength-1) + last
+		t := e.east.topic(name)
+		expectFits(t, active)
+		expectFits(t, wide)
+
+		t.linkName = name // links have the same limit
+		t.call("CreateLink("+name+")", func(ctx context.Context, _ *result) error {
+			return t.CreateLink(ctx, name, "")
+		}).must(wholeRow)
+		expectFits(t, wide)
+		t.expectTopicsOf(allTopics, name, t.row)
+	}
+	e.east.expectTopicsOf(allTopics, mainLink, inserted.row)
 }
 
 func checkFreshReads(e *env) {
@@ -210,6 +252,23 @@ func checkTopicsOfALink(e *env) {
 	}
 	e.east.expectTopicsOf(allTopics, mainLink, rows...)
 	e.east.expectTopicsOf(allTopics, otherLink, moved.row)
+}
+
+// Each method is asked, because the two tables may compare names in different ways.
+func checkLinkNames(e *env) {
+	upper := strings.ToUpper(mainLink)
+	t := e.newRow()
+	e.note("the link %s exists; names are case-sensitive, so %s does not", mainLink, upper)
+	t.expectLink(missingLink, upper, false)
+	t.removeLink(upper).must(linkUnused)
+	t.expectLink(linkUnused, mainLink, true)
+
+	for range 2 { // without a row, and with one
+		t.save(t.joining(upper)).expectConflict(linkExists, "its link "+upper+" does not exist")
+		t.become(link.MirrorActive)
+	}
+	t.expectTopicsOf(allTopics, upper)
+	t.removeLink(upper).must(linkUnused)
 }
 
 // A cancelled context is the kit's only way to make a database fail. The failure must not look like an answer.

@@ -1,6 +1,8 @@
 package worktest
 
 import (
+	"slices"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -29,7 +31,10 @@ func (e *env) checkLaggingSource(partition int, fenced link.MirrorStatus) {
 	defer lag.end()
 	accepted := record{partition, source.ends[partition], "accepted"}
 	producer := source.produce(partition, "key", accepted.value).start()
-	producer.endsWithin(e.grace())
+	if producer.endsWithin(e.grace()) && producer.result.err == nil {
+		source.ends[partition]++
+		source.expectUnreplicatedEnds(lag.try(source.describe()))
+	}
 
 	mirror.expectNoAlarm(caughtUp, lag.try(mirror.fetch()))
 	if copied := mirror.failOver().awaitEnds(finalEnds).read(); copied.has(accepted) && !source.read().has(accepted) {
@@ -61,10 +66,20 @@ func (e *env) checkLaggingMirror(partition int) {
 	}
 
 	r := lag.try(mirror.become(link.MirrorPendingStopped).stop())
+	described := lag.try(mirror.describe())
 	lag.end()
 	if r.err == nil {
 		mirror.failOver().awaitEnds(finalEnds).expectEnds(finalEnds, r)
 		mirror.expectOnly(sameOffsets, source.read())
+		mirror.expectUnreplicatedEnds(described)
+	}
+}
+
+// expectUnreplicatedEnds checks the result of a Describe during which a partition was lagging.
+func (t *topic) expectUnreplicatedEnds(described result) {
+	if described.err == nil && !slices.Equal(described.ends, t.ends) {
+		t.env.fail(knownEnds, "Describe on %s returns the ends %v, want %v, with the records that are not replicated yet",
+			t.id, described.ends, t.ends)
 	}
 }
 

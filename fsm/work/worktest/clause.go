@@ -61,10 +61,10 @@ const (
 var harms = map[clause]string{
 	durableRows:      "after a crash, the worker repeats a finished step, such as a truncation",
 	freshReads:       "the worker and the other cluster act on an old state, and can end a fence too early",
-	missingLink:      "requests fail, or a link is taken for deleted when it is not",
+	missingLink:      "requests fail, or a link is taken for a deleted one or for another one",
 	missingTopic:     "a mirror topic can take over an existing topic, or a free name can't be used",
 	allTopics:        "the deletion of a link never ends, or stops the wrong topics",
-	wholeRow:         "the worker forgets a loss, a fence or where to truncate",
+	wholeRow:         "the worker forgets a loss, a fence or where to truncate, or can't store the end of a failover",
 	deletedRow:       "the next topic of that name reuses old revisions, or begins in the old log",
 	nextRevision:     "a slow worker overwrites a newer state, so both clusters can become writable",
 	linkExists:       "a topic joins a deleted link, and stays read-only for ever",

@@ -35,7 +35,10 @@
 //   - Durability (D1, B3, B7, B10, B28) is checked only as far as your Restart loses what a crash would lose.
 //   - A cache or a replica (D2, B10, P3) is found only if it is still outdated at the next call. A cache that
 //     misses only the writes of other processes is not found.
-//   - A limit on a list (D5, B10) is found up to 1000 topics of a link, and 1000 records of a partition.
+//   - A limit on a list (D5, B10) is found up to 1000 topics of a link, and 1000 records of a partition. A limit
+//     on a row (D6) is found up to 1000 partitions.
+//   - A Describe that returns the replicated end (B22) is found only if, while a partition is lagging, Produce
+//     returns, or Fetch appends and StopMirroring returns.
 //
 // # What the kit can't check
 //

@@ -16,14 +16,22 @@ var plants = []plant{
 	{"db-lagging-read", "whole-rows", "D2"},
 	{"db-caches-links", "changed-links", "D2"},
 	{"db-error-is-no-link", "cancelled-database-calls", "D3"},
+	{"db-load-ignores-case", "link-names", "D3"},
 	{"db-missing-is-absent", "topic-without-row", "D4"},
 	{"db-skips-stopped", "topics-of-a-link", "D5"},
 	{"db-first-page", "topics-of-a-link", "D5"},
+	{"db-list-ignores-case", "link-names", "D5"},
 	{"db-drops-loss", "whole-rows", "D6"},
+	{"db-narrow-row", "large-rows", "D6"},
+	{"db-narrow-name", "large-rows", "D6"},
+	{"db-narrow-link", "large-rows", "D6"},
+	{"db-cuts-source", "large-rows", "D6"},
 	{"db-removes-absent", "whole-rows", "D7"},
 	{"db-no-cas", "next-revision", "D8"},
 	{"db-save-in-two-steps", "concurrent-writes", "D8"},
 	{"db-no-link-check", "links", "D9"},
+	{"db-save-ignores-case", "link-names", "D9"},
+	{"db-remove-ignores-case", "link-names", "D10"},
 	{"db-skips-stopped", "links", "D10"},
 	{"db-remove-in-two-steps", "concurrent-writes", "D9 link exists, or D10"},
 	{"truncate-sorts-row", "truncate", "B1"},
@@ -88,6 +96,8 @@ var plants = []plant{
 	{"sync-ignores-config-error", "interrupted-sync", "B20"},
 	{"sync-beyond-end", "synced-offsets", "B21"},
 	{"describe-skips-offline", "offline-partitions", "B22"},
+	{"describe-replicated", "lagging-replicas", "B22"},
+	{"describe-replicated,waits-for-replicas", "lagging-replicas", "B22"},
 	{"groups-always-idle", "active-groups", "B23"},
 	{"stop-calls-peer", "stop", "B24"},
 	{"stop-keeps-offsets", "lowered-offsets", "B25"},
@@ -118,6 +128,26 @@ func TestPlantsAreFound(t *testing.T) {
 			traits := strings.Split(p.traits, ",")
 			if got := runCheck(t, p.check, traits...).failure; !strings.HasPrefix(got, p.clause+" ") {
 				t.Errorf("want a failure that names %s, and got: %s", p.clause, got)
+			}
+		})
+	}
+}
+
+// Several checks find each of these plants, and only one names its clause.
+func TestTheFirstFailureNamesTheBrokenClause(t *testing.T) {
+	for trait, want := range map[string]string{
+		"view-always-related": "P4", "view-cached": "P3", "stop-calls-peer": "B24", "stop-creates-no-log": "B26",
+	} {
+		t.Run(trait, func(t *testing.T) {
+			var first outcome
+			for _, c := range checks() {
+				first = runCheck(t, c.name, trait)
+				if first.failure != "" {
+					break
+				}
+			}
+			if !strings.HasPrefix(first.failure, want+" ") || first.hasTimedOut {
+				t.Errorf("want a failure that names %s before the timeout, and got: %s", want, first.failure)
 			}
 		})
 	}

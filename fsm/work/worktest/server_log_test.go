@@ -295,6 +295,11 @@ func (s *server) Describe(ctx context.Context, t fsm.Topic) (ends []int64, group
 			return errMissing
 		}
 		ends = l.ends()
+		if s.has("describe-replicated") {
+			for i, p := range l.partitions {
+				ends[i] = p.replicated
+			}
+		}
 		groupsIdle = !l.hasMember || s.has("groups-always-idle")
 		return nil
 	})

@@ -2,10 +2,12 @@ package worktest
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -92,7 +94,27 @@ func (s *server) checkAndWrite(ctx context.Context, trait string, check, write f
 	})
 }
 
+// linkKey returns the name under which a method looks for a link.
+func (s *server) linkKey(method, name string) string {
+	if s.has("db-" + method + "-ignores-case") {
+		return strings.ToLower(name)
+	}
+	return name
+}
+
+func (s *server) checkFits(t fsm.Topic) error {
+	row, err := json.Marshal(t)
+	switch {
+	case s.has("db-narrow-row") && len(row) > 8000,
+		s.has("db-narrow-name") && len(t.Name) > 248,
+		s.has("db-narrow-link") && len(t.Link) > 248:
+		return errors.New("the value is too long for its column")
+	}
+	return err
+}
+
 func (s *server) LoadLink(ctx context.Context, name string) (half fsm.Half, err error) {
+	name = s.linkKey("load", name)
 	err = s.step(ctx, func() error {
 		if !s.has("db-caches-links") || !s.cachedLinks[name].State.Exists() {
 			s.cachedLinks[name] = s.links[name]
@@ -136,7 +158,7 @@ func (s *server) topicsOf(linkName string) (topics []fsm.Topic) {
 
 func (s *server) TopicsOf(ctx context.Context, linkName string) (topics []fsm.Topic, err error) {
 	err = s.step(ctx, func() error {
-		topics = s.topicsOf(linkName)
+		topics = s.topicsOf(s.linkKey("list", linkName))
 		return nil
 	})
 	if s.has("db-first-page") {
@@ -150,14 +172,17 @@ func (s *server) SaveTopic(ctx context.Context, t fsm.Topic) error {
 		if s.rows[t.Name].Revision != t.Revision-1 && !s.has("db-no-cas") {
 			return work.ErrConflict
 		}
-		if t.Link != "" && !s.links[t.Link].State.Exists() && !s.has("db-no-link-check") {
+		if t.Link != "" && !s.links[s.linkKey("save", t.Link)].State.Exists() && !s.has("db-no-link-check") {
 			return fmt.Errorf("no link: %w", work.ErrConflict)
 		}
-		return nil
+		return s.checkFits(t)
 	}, func() error {
 		s.history[describeRow(t)] = t
 		if s.has("db-drops-loss") {
 			t.Loss = ""
+		}
+		if s.has("db-cuts-source") {
+			t.Source = t.Source[:min(len(t.Source), 248)]
 		}
 		s.rows[t.Name] = storedRow{t, s.rows[t.Name].Topic, time.Now()}
 		if s.has("db-removes-absent") && t.State.Status == fsm.Absent {
@@ -171,6 +196,7 @@ func (s *server) SaveTopic(ctx context.Context, t fsm.Topic) error {
 }
 
 func (s *server) RemoveLink(ctx context.Context, name string) error {
+	name = s.linkKey("remove", name)
 	return s.checkAndWrite(ctx, "db-remove-in-two-steps", func() error {
 		if len(s.topicsOf(name)) > 0 {
 			return work.ErrConflict

@@ -83,7 +83,7 @@ type Cluster struct {
 	CreateWithoutRow func(ctx context.Context, topic string, partitions int) error
 	// SetLagging stops or resumes the replication of a partition. Meanwhile, Read works, but shows no new record:
 	// none is durable yet, whether a producer or Fetch has appended it. Such records count for the ends of
-	// StopMirroring, unless it removes them.
+	// Describe and StopMirroring, unless StopMirroring removes them.
 	SetLagging func(ctx context.Context, topic string, partition int, isLagging bool) error
 	// SetOffline makes the broker of a partition unreachable, or reachable again. Meanwhile, the kit does not call
 	// Read. A method of the Brokers may fail or wait, but one that succeeds must have done all its work.
