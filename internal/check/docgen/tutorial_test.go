@@ -29,7 +29,7 @@ func declarations(file string, names ...string) func(*testing.T, *tree.Tree) str
 	}
 }
 
-// declarationsByName returns the text of the types and functions of a file. Methods can share a name.
+// declarationsByName returns the text of the declarations of a file. Methods can share a name.
 func declarationsByName(t *testing.T, file string) map[string][]string {
 	t.Helper()
 	src, err := os.ReadFile(file)
@@ -56,8 +56,11 @@ func declarationsByName(t *testing.T, file string) map[string][]string {
 			add(d.Name.Name, d.Doc, d)
 		case *ast.GenDecl:
 			for _, spec := range d.Specs {
-				if s, ok := spec.(*ast.TypeSpec); ok {
+				switch s := spec.(type) {
+				case *ast.TypeSpec:
 					add(s.Name.Name, d.Doc, d)
+				case *ast.ValueSpec:
+					add(s.Names[0].Name, d.Doc, d)
 				}
 			}
 		}

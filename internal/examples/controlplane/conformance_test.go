@@ -14,31 +14,39 @@ import (
 
 func TestConformance(t *testing.T) {
 	worktest.Run(t, func(t *testing.T, network worktest.Network) (worktest.Cluster, worktest.Cluster) {
-		t.Cleanup(func() {
-			if t.Skipped() {
-				t.Error("the check was skipped, although this server has every feature")
-			}
-		})
-
-		east := &process{network: network}
-		west := &process{network: network, other: east}
-		east.other = west
-		return east.start("east"), west.start("west")
+		return startProcesses(t, network, controlplane.NewServer, controlplane.NewServer)
 	})
+}
+
+// newServerFunc starts a server. For SQL, it calls NewSQLServer with the same tables each time.
+type newServerFunc func(id string, transport controlplane.Transport) *controlplane.Server
+
+func startProcesses(t *testing.T, network worktest.Network, newEast, newWest newServerFunc) (_, _ worktest.Cluster) {
+	t.Cleanup(func() {
+		if t.Skipped() {
+			t.Error("the check was skipped, although this server has every feature")
+		}
+	})
+
+	east := &process{newServer: newEast, network: network}
+	west := &process{newServer: newWest, network: network, other: east}
+	east.other = west
+	return east.start("east"), west.start("west")
 }
 
 // process is a server that the kit can restart.
 type process struct {
-	server  *controlplane.Server
-	other   *process
-	network worktest.Network
+	newServer newServerFunc
+	server    *controlplane.Server
+	other     *process
+	network   worktest.Network
 }
 
 func (p *process) start(id string) worktest.Cluster {
-	p.server = controlplane.NewServer(id, p.callOther)
+	p.server = p.newServer(id, p.callOther)
 	b := p.server.Broker
 	return worktest.Cluster{
-		Database: p.server.Table, Brokers: b, Peer: p.server.Peer,
+		Database: p.server.DB, Brokers: b, Peer: p.server.Peer,
 		DeleteLog: b.DeleteLog, CreateLink: p.createLink, CreateLog: b.CreateLog, Produce: b.Produce, Read: b.Read,
 
 		Restart: p.restart, AddPartition: b.AddPartition, DeleteRecords: b.DeleteRecords, Compact: b.Compact,

@@ -1,9 +1,10 @@
 // Package controlplane is a whole control plane for cluster links on the packages link, validate, fsm and fsm/work, with a
-// table of its own and without package store. internal/docs/USING.md explains it.
+// database of its own and without package store. internal/docs/USING.md explains it.
 //
-// It follows the clauses of package work, which its comments cite as in (B2), and passes fsm/work/worktest. Replace its
-// memory with your database and your logs, and give it a [Transport]. It knows one other cluster: with several, choose
-// the transport by the link's name.
+// It follows the clauses of package work, which its comments cite as in (B2), and passes fsm/work/worktest.
+// [NewSQLServer] keeps links and topics in PostgreSQL, and [NewServer] in maps that need no server. With both, the
+// brokers are in memory, so a restart loses every record: replace [Broker] with your logs, and give it a [Transport].
+// It knows one other cluster: with several, choose the transport by the link's name.
 package controlplane
 
 import (
@@ -16,12 +17,24 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// Cluster is the control plane of one cluster. It remembers nothing outside its table, so a restart needs no code. Verbs,
+// Cluster is the control plane of one cluster. It remembers nothing outside its database, so a restart needs no code. Verbs,
 // the deletion of a link or a topic, and the calls of the other cluster go straight to the Worker.
 type Cluster struct {
 	ID     string
-	Table  *Table
+	DB     Database
 	Worker *work.Worker
+	// Table is DB if that is in memory, and nil otherwise. Tests read its maps.
+	Table *Table
+}
+
+// Database is all that the control plane needs of your database. [SQL] and [Table] implement it.
+type Database interface {
+	work.Database
+	Queries
+	// LoadLinkRow returns the row of a link, which is zero if there is none.
+	LoadLinkRow(ctx context.Context, name string) (LinkRow, error)
+	// UpdateLink reads, changes and writes the row of a link in one transaction. If change fails, it writes nothing.
+	UpdateLink(ctx context.Context, name string, change func(*LinkRow) error) error
 }
 
 // Brokers are all that the Worker needs of your brokers.
@@ -30,10 +43,11 @@ type Brokers interface {
 	DeleteLog(ctx context.Context, t fsm.Topic) error
 }
 
-func New(id string, table *Table, brokers Brokers, peer work.Peer) *Cluster {
-	worker := work.New(table, brokers, peer)
+func New(id string, db Database, brokers Brokers, peer work.Peer) *Cluster {
+	worker := work.New(db, brokers, peer)
 	worker.SetDeleteLog(brokers.DeleteLog)
-	return &Cluster{ID: id, Table: table, Worker: worker}
+	table, _ := db.(*Table)
+	return &Cluster{ID: id, DB: db, Worker: worker, Table: table}
 }
 
 // CreateLink validates a request and stores it. It does not check the other cluster, as with validate_link=false.
@@ -44,7 +58,7 @@ func (c *Cluster) CreateLink(name string, body []byte) error {
 		return err
 	}
 
-	return c.Table.UpdateLink(name, func(row *LinkRow) (err error) {
+	return c.updateLink(name, func(row *LinkRow) (err error) {
 		row.Body = request.AppendJSON(nil) // json.Marshal(request) would lose the secrets
 		row.Half.Name, row.Half.Config = name, fsm.HalfConfigOf(request.Configs)
 		row.Half, err = row.Half.FireLink(fsm.LinkEvent{Name: fsm.EventCreateLink}, fsm.LinkObservation{Validated: true})
@@ -55,7 +69,7 @@ func (c *Cluster) CreateLink(name string, body []byte) error {
 // AlterConfigs changes the configs of a link. A change of cluster.link.paused pauses or resumes the link.
 func (c *Cluster) AlterConfigs(name string, body []byte) error {
 	request := link.DecodeAlterConfigsRequest(body)
-	return c.Table.UpdateLink(name, func(row *LinkRow) (err error) {
+	return c.updateLink(name, func(row *LinkRow) (err error) {
 		current := row.Current()
 		if row.Half.State.Exists() { // otherwise FireLink names the cause
 			if err := validate.Alter(current, request, &validate.Options{Literal: true}).Err(); err != nil || request.ValidateOnly {
@@ -73,19 +87,30 @@ func (c *Cluster) AlterConfigs(name string, body []byte) error {
 
 // FireLink applies an event to a link, such as the result of a probe.
 func (c *Cluster) FireLink(name string, e fsm.LinkEvent) error {
-	return c.Table.UpdateLink(name, func(row *LinkRow) (err error) {
+	return c.updateLink(name, func(row *LinkRow) (err error) {
 		row.Half, err = row.Half.FireLink(e, fsm.LinkObservation{})
 		return err
 	})
 }
 
+func (c *Cluster) updateLink(name string, change func(*LinkRow) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	return c.DB.UpdateLink(ctx, name, change)
+}
+
 // CreateMirror validates a request, and creates the mirror topic.
 func (c *Cluster) CreateMirror(ctx context.Context, linkName string, body []byte) error {
-	request := link.DecodeCreateMirrorRequest(body)
-	if err := validate.CreateMirror(c.Table.Link(linkName).Current(), request, &validate.Options{Literal: true}).Err(); err != nil {
+	row, err := c.DB.LoadLinkRow(ctx, linkName)
+	if err != nil {
 		return err
 	}
-	_, err := c.Worker.CreateMirror(ctx, linkName, request.SourceTopicName)
+
+	request := link.DecodeCreateMirrorRequest(body)
+	if err := validate.CreateMirror(row.Current(), request, &validate.Options{Literal: true}).Err(); err != nil {
+		return err
+	}
+	_, err = c.Worker.CreateMirror(ctx, linkName, request.SourceTopicName)
 	return err
 }
 
@@ -100,4 +125,12 @@ type LinkRow struct {
 func (r LinkRow) Current() *validate.Current {
 	configs := link.DecodeCreateRequest(r.Body).Configs
 	return &validate.Current{Configs: slices.DeleteFunc(configs, func(e link.Config) bool { return e.Null })}
+}
+
+// topicWithoutRow returns the result of LoadTopic for a missing row (D4).
+func topicWithoutRow(hasLog bool) fsm.Topic {
+	if hasLog {
+		return fsm.Topic{State: fsm.MirrorState{Status: fsm.Regular}}
+	}
+	return fsm.Topic{State: fsm.MirrorState{Status: fsm.Absent}}
 }

@@ -21,12 +21,15 @@ type Queries interface {
 	TopicWithLink(ctx context.Context, topic string) (fsm.Topic, fsm.Half, error)
 }
 
+// hasVerb reports whether TopicsWithVerb returns a topic.
+func hasVerb(s fsm.MirrorState) bool { return s.Verb != fsm.Idle || s.PeerWaits }
+
 func (db *Table) LinkedTopics(context.Context) ([]string, error) {
 	return db.topicsWhere(fsm.MirrorState.NeedsLink), nil
 }
 
 func (db *Table) TopicsWithVerb(context.Context) ([]string, error) {
-	return db.topicsWhere(func(s fsm.MirrorState) bool { return s.Verb != fsm.Idle || s.PeerWaits }), nil
+	return db.topicsWhere(hasVerb), nil
 }
 
 func (db *Table) topicsWhere(matches func(fsm.MirrorState) bool) (topics []string) {

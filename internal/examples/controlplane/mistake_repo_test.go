@@ -101,7 +101,7 @@ func testWith(t *testing.T, file, text string) string {
 	}
 
 	out, err := exec.CommandContext(t.Context(), "go", "test", "-overlay", overlay, "-vet=off",
-		"-skip", "PlantedMistakes|Conformance", ".", // the kit waits a minute for a verb that never ends
+		"-skip", "PlantedMistakes|Conformance|Postgres", ".", // the kit waits a minute for a verb that never ends
 		"-rapid.checks=100", "-rapid.shrinktime=2s", "-rapid.nofailfile").CombinedOutput()
 	if err == nil {
 		t.Error("the tests pass")

@@ -12,7 +12,7 @@ import (
 )
 
 func (o operator) row() fsm.Topic {
-	row, err := o.Table.LoadTopic(o.t.Context(), orders)
+	row, err := o.DB.LoadTopic(o.t.Context(), orders)
 	o.must(err)
 	return row
 }

@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 
@@ -15,11 +16,21 @@ type Server struct {
 	Peer   *Peer
 }
 
-// NewServer returns a cluster without links and topics.
+// NewServer returns a cluster without links and topics, whose database is in memory.
 func NewServer(id string, transport Transport) *Server {
 	broker := NewBroker(transport)
-	peer := &Peer{broker: broker, transport: transport}
-	return &Server{Cluster: New(id, NewTable(broker.HasLog), broker, peer), Broker: broker, Peer: peer}
+	return newServer(id, NewTable(broker.HasLog), broker)
+}
+
+// NewSQLServer returns a cluster whose database is in PostgreSQL; see [NewSQL]. Its brokers are in memory, and empty.
+func NewSQLServer(id string, pool *sql.DB, transport Transport) *Server {
+	broker := NewBroker(transport)
+	return newServer(id, NewSQL(pool, broker.HasLog), broker)
+}
+
+func newServer(id string, db Database, broker *Broker) *Server {
+	peer := &Peer{broker: broker, transport: broker.transport}
+	return &Server{Cluster: New(id, db, broker, peer), Broker: broker, Peer: peer}
 }
 
 // CreateTopic stores the row of an ordinary topic, and then creates its log (B6). After a crash between the two, the
@@ -31,7 +42,7 @@ func (s *Server) CreateTopic(ctx context.Context, name string, partitions int) e
 
 	t, err := s.Worker.CreateTopic(ctx, name)
 	if errors.Is(err, fsm.ErrRejected) && !s.Broker.HasLog(name) {
-		stored, loadErr := s.Table.LoadTopic(ctx, name)
+		stored, loadErr := s.DB.LoadTopic(ctx, name)
 		if loadErr != nil || stored.State.Status != fsm.Regular {
 			return errors.Join(err, loadErr)
 		}
@@ -45,7 +56,7 @@ func (s *Server) CreateTopic(ctx context.Context, name string, partitions int) e
 
 // Produce appends a producer's record.
 func (s *Server) Produce(ctx context.Context, topic string, partition int, key, value string) error {
-	t, err := s.Table.LoadTopic(ctx, topic)
+	t, err := s.DB.LoadTopic(ctx, topic)
 	if err != nil {
 		return err
 	}

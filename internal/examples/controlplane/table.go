@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm/work"
 )
 
-// Table stands for your database, and its lock for a transaction. It implements work.Database. The rows can be stored as JSON.
+// Table is a [Database] in memory, whose lock stands for a transaction. The rows can be stored as JSON.
 type Table struct {
 	hasLog func(topic string) bool
 
@@ -29,8 +29,11 @@ func (db *Table) Link(name string) LinkRow {
 	return db.Links[name]
 }
 
-// UpdateLink reads, changes and writes the row of a link in one transaction. After an error it writes nothing.
-func (db *Table) UpdateLink(name string, change func(*LinkRow) error) error {
+func (db *Table) LoadLinkRow(_ context.Context, name string) (LinkRow, error) {
+	return db.Link(name), nil
+}
+
+func (db *Table) UpdateLink(_ context.Context, name string, change func(*LinkRow) error) error {
 	db.mu.Lock()
 	defer db.mu.Unlock()
 
@@ -53,10 +56,7 @@ func (db *Table) LoadTopic(_ context.Context, name string) (fsm.Topic, error) {
 	if t, ok := db.Topics[name]; ok {
 		return t, nil
 	}
-	if db.hasLog(name) { // D4
-		return fsm.Topic{State: fsm.MirrorState{Status: fsm.Regular}}, nil
-	}
-	return fsm.Topic{State: fsm.MirrorState{Status: fsm.Absent}}, nil
+	return topicWithoutRow(db.hasLog(name)), nil
 }
 
 func (db *Table) TopicsOf(_ context.Context, linkName string) (topics []fsm.Topic, _ error) {
