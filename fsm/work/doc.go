@@ -26,6 +26,7 @@
 //   - Probe the other cluster of each link regularly, and pass [fsm.EventProbeOK] or [fsm.EventProbeFailed] to FireLink.
 //     Otherwise no failover can withdraw a restore whose other cluster is dead.
 //   - In each round of your loop, query your database for the topics whose Link is set, and call [Worker.Work] for each.
+//     Copy [the example's loop], which also warns of lasting errors and of lost records.
 //
 // The three interfaces state their contracts in numbered clauses, and package fsm/work/worktest checks your
 // implementations against them.
@@ -40,4 +41,5 @@
 // [Brokers].
 //
 // [Using the state machines]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
+// [the example's loop]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/examples/controlplane/loop.go
 package work
