@@ -129,7 +129,9 @@ type Brokers interface {
 	// LossProved, and only then: the loss is stored, and no crash can hide it.
 	//
 	// B17 first copy: Records that were removed before the first copy are no loss. That holds for each partition by
-	// itself, also for an added one, and for one that Truncate has emptied by B29.
+	// itself, also for an added one, and for one that Truncate has emptied by B29. We recommend that a Fetch of a
+	// partition that is still empty counts as its first copy: if you take an end of 0 for "not copied yet", a topic
+	// that was mirrored while empty can miss its first records without a loss.
 	//
 	// B18 compaction: At a gap where compaction may have removed a tombstone, Fetch returns [link.LossSuspected]. It
 	// passes that gap only if t.Loss is LossSuspected or LossProved.

@@ -82,7 +82,10 @@ func (w *Worker) CreateMirror(ctx context.Context, linkName, source string) (fsm
 //
 // After an error or a crash, call it again: for a stored [fsm.Absent] row, it only deletes the log, and returns nil.
 // Until then the log exists, and a mirror topic on another cluster may not notice the deletion.
-// Like any deletion by name, a repeated call also deletes a topic that was created in between.
+//
+// Like any deletion by name, a repeated call also deletes a topic that was created in between. If such a creation
+// overtakes the first call, that call can return your brokers' error for an outdated revision although the old topic
+// and its log are gone, so don't repeat the call after that error.
 func (w *Worker) DeleteTopic(ctx context.Context, name string) error {
 	if w.deleteLog == nil {
 		return errNoDeleteLog

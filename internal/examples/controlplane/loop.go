@@ -39,7 +39,8 @@ func NewLoop(worker *work.Worker, db Queries, behind func() []string, log *slog.
 }
 
 // Run works until ctx is done, and then waits for its calls. Each loop has its own goroutines, so a verb never waits
-// for idle topics, for topics that catch up, or for an earlier Fetch that hangs.
+// for idle topics, or for topics that catch up. But a call that hangs blocks its topic and one of the callsPerLoop in
+// its own loop until it times out, so a failover can wait for promotions that hang.
 func (l *Loop) Run(ctx context.Context) {
 	var loops sync.WaitGroup
 	loops.Go(func() { l.repeat(ctx, "verbs", fastPause, l.db.TopicsWithVerb) })
