@@ -52,7 +52,8 @@ const (
 	// LocalPrefixOfPeer: the local log is a prefix of the peer's. It matters to a
 	// fenced topic whose peer stopped in another way than by the reverse.
 	LocalPrefixOfPeer
-	// Stalled: the topic shows a reason why its reverse waits. With it, [EventPause] gives the reverse up.
+	// Stalled: the topic shows a reason why its reverse waits, or its link is paused. With it, [EventPause] gives the
+	// reverse up.
 	Stalled
 	// WrittenAgain: the topic is STOPPED after its restore was withdrawn, the peer has not stopped again since, and a
 	// partition ends beyond the topic's own stop offsets. It rejects [EventTruncateAndRestore], which would remove those

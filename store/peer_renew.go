@@ -18,7 +18,7 @@ func (c *Cluster) renewAttempt(ctx context.Context, l *linkRecord, m *mirrorReco
 
 	// With a stop of that number, the reverse has ended, and this cluster has old data.
 	released := t.isOrdinarySourceOf(m) && t.HighSequence == m.State.Attempt && t.Sequence < m.State.Attempt
-	if !released || sequencesUsedUp(&m.State, &fsm.MirrorEvent{Name: fsm.EventReverseAndStart}) {
+	if t.LinkID != l.ID || !released || sequencesUsedUp(&m.State, &fsm.MirrorEvent{Name: fsm.EventReverseAndStart}) {
 		return false, nil
 	}
 

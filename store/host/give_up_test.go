@@ -252,3 +252,31 @@ func TestTheAdviceForAFailedFormerSource(t *testing.T) {
 		east.wantLog(0, 0, 5, "a=1", "b=1", "c=1", "d=1", "e=1")
 	})
 }
+
+func TestAPauseGivesUpAReversalWhoseLinkIsPaused(t *testing.T) {
+	for name, isStrict := range map[string]bool{"by default": false, "but not under Strict": true} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newMirrored(t, func(_, west *copying) {
+				west.options = func(o *store.Options) { o.Policy.Strict = isStrict }
+				west.line.delay = 300 * time.Millisecond
+			})
+			ctx, links := asAdmin(t.Context()), west.host.Cluster()
+			west.alter(link.ReverseAndStart, "t")
+			east.await("east is read-only", time.Minute, func() bool { return east.tryProduce("t", 0, "b") != nil })
+			pause := store.Call{Operation: link.OpAlterConfig, Link: "dr", Config: "cluster.link.paused", Body: []byte(`{"value":"true"}`)}
+			west.must(links.Do(ctx, pause).Err)
+			settle()
+
+			if _, err := links.AlterMirror(ctx, "dr", "t", link.Pause, nil); errors.Is(err, fsm.ErrRejected) != isStrict {
+				t.Fatalf("the pause returns %v", err)
+			}
+			settle()
+			if err := east.tryProduce("t", 0, "c"); (err != nil) != isStrict {
+				t.Errorf("a producer of the source gets %v", err)
+			}
+			if l, err := links.GetLink(ctx, "dr"); err != nil || l.Displayed() != link.LinkPaused {
+				t.Errorf("the link is %s, %v; want it still paused", l.Displayed(), err)
+			}
+		})
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/script"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -27,6 +28,31 @@ const (
 	draining   = reversing + "; set group on; settle"
 	truncating = restoring + "; pass PENDING_RESTORE:STOPPED"
 )
+
+func TestProceduresWithAPausedOrDeletedHalf(t *testing.T) {
+	for name, procedure := range map[string]string{
+		"a pause gives up a reversal on a paused link": reversing + "; pass PENDING_MIRROR:PENDING_SYNCHRONIZE; link R pause; settle; " +
+			"deny-write L; do R pause; settle; write L; do R failover; settle; write R",
+		"the link was paused in an outage": draining + "; set net off; settle; link R pause; set net on; settle; " +
+			"do R pause; settle; write L",
+		"a paused half keeps the reason of a restore": restoring + "; link R delete; settle; link L pause; settle; " +
+			"do L failover; settle; write L",
+		"a restore from a mirror topic that began with one half": stopped + "; link R delete; do L delete-topic; do L create; " +
+			"link R create; settle; do L failover; settle; do R truncate-and-restore; settle; expect STOPPED:ACTIVE",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, errs := script.Parse(strings.ReplaceAll(procedure, ";", "\n"))
+			if len(errs) > 0 {
+				t.Fatal(errs)
+			}
+			for d, clusters := range newDrivers(t) {
+				if err := s.Run(clusters, nil); err != nil {
+					t.Errorf("%s: %v", driverNames[d], err)
+				}
+			}
+		})
+	}
+}
 
 // stages lead to the stages in the life of a topic.
 var stages = []struct{ name, commands string }{
