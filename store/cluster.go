@@ -69,6 +69,8 @@ type Cluster struct {
 	working   atomic.Bool      // an iteration of Work runs
 	// hasTopicIDs is set once Topics has reported an id.
 	hasTopicIDs atomic.Bool
+	// offsetSearch is nil unless a host runs.
+	offsetSearch atomic.Pointer[offsetSearch]
 	// sealWarnings are counted by link, restoreWarnings and hostWarnings by message.
 	sealWarnings, restoreWarnings pacing.Warnings
 	hostWarnings                  pacing.Causes[string]

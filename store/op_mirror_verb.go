@@ -24,7 +24,8 @@ type MirrorResult struct {
 	Mirror
 	// Problems are all problems of the request. The slice belongs to the caller.
 	Problems validate.Problems
-	// Truncated is the part that truncate-and-restore will remove, nil if unknown.
+	// Truncated is the part that truncate-and-restore will remove, nil if unknown. It lacks the records that producers
+	// write from the request until the topic is read-only.
 	Truncated []link.PartitionTruncation
 }
 
@@ -37,7 +38,7 @@ type MirrorResult struct {
 // it. Its dry run is also rejected while a partition can't be counted. A restore can be requested again for a topic that
 // [Cluster.MayResume] has made FAILED, but not for one whose ends in [Topics] show that it is [fsm.WrittenAgain].
 //
-// A pause gives up a reversal that shows why it waits, and is rejected during any other.
+// A pause gives up a reversal that shows why it waits or whose link is paused, and is rejected during any other.
 //
 // The error matches ErrInvalidRequest, ErrLinkNotFound, ErrUnauthorized or
 // [fsm.ErrRejected], and for a mirror of another link ErrMirrorNotFound or ErrTopicExists.
@@ -192,6 +193,8 @@ type verbRequest struct {
 	// half is nil until the peer has been asked for it.
 	half  *fsm.HalfConfig
 	waves waves
+	// isSearchSilent is set once all searches for the expired records of a group have timed out. Later groups make none.
+	isSearchSilent bool
 	// group has the topics in work. They are large, so the next group reuses the memory.
 	group []topicVerb
 }
@@ -314,11 +317,7 @@ func (r *verbRequest) attempt(ctx context.Context, verbs []*topicVerb) {
 	}
 
 	if r.verb == link.TruncateAndRestore && r.asksPeer() {
-		pacing.Concurrently(verbs, func(v *topicVerb) {
-			if v.err == nil {
-				v.result.Truncated = r.c.truncation(&r.link.Link, v)
-			}
-		})
+		r.countTruncations(verbs)
 	}
 }
 

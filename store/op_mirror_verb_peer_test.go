@@ -178,7 +178,7 @@ func TestTruncationIsTold(t *testing.T) {
 	}
 }
 
-// A verb that is stored is no failure, even if nobody can say what will be cut.
+// A verb that is stored is no failure, and has its count, even if the log can't be read afterwards.
 func TestVerbIsAcceptedOnce(t *testing.T) {
 	var topicsErr error // the host knows its topics until the verb is stored
 	topics := topicsFunc(func(context.Context, string) (store.TopicInfo, error) {
@@ -198,7 +198,7 @@ func TestVerbIsAcceptedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	m, err := c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)
-	if err != nil || m.Status != link.MirrorPendingSetupForRestore || m.Truncated != nil {
+	if err != nil || m.Status != link.MirrorPendingSetupForRestore || len(m.Truncated) != 1 || m.Truncated[0].MessagesTruncated != 2 {
 		t.Errorf("got %+v, %v", m, err)
 	}
 }

@@ -3,7 +3,6 @@ package store
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
@@ -99,10 +98,11 @@ func (t *PeerTopic) restoreOffsets(topic string, local *TopicInfo) ([]int64, err
 // be copied again. It reports false if an offset that it needs is unknown.
 //
 // Compaction may have removed a record before the cut in favour of one after it, and the peer may have forgotten
-// tombstones since its stop. Retention may have removed records before the cut that the peer still has.
+// tombstones since its stop. Retention may have removed records before the cut that the peer still has;
+// [Cluster.keepCompletePartitions] finds out whether these have expired.
 func (t *PeerTopic) lowerUnsafeCuts(stops []int64, local *TopicInfo) (_ []int64, known bool) {
 	cuts := slices.Clone(stops)
-	compacted := local.Compacted || local.WasCompacted || t.Compacted
+	compacted := isEitherCompacted(local, t)
 	for p, cut := range stops {
 		start, peerStart := topics.OffsetAt(local.StartOffsets, p), topics.OffsetAt(t.StartOffsets, p)
 		hasAllBefore := start == 0 || start != UnknownOffset && start <= peerStart
@@ -120,74 +120,6 @@ func (t *PeerTopic) lowerUnsafeCuts(stops []int64, local *TopicInfo) (_ []int64,
 	return cuts, true
 }
 
-// countableCuts is lowerUnsafeCuts for a count. That also needs the local ends, and the peer's start of each partition
-// that keeps records: they go too if that start is beyond the cut.
-func (t *PeerTopic) countableCuts(stops []int64, local *TopicInfo) (_ []int64, known bool) {
-	cuts, known := t.lowerUnsafeCuts(stops, local)
-	if !known || hasUnknownEnd(local.StartOffsets, local.EndOffsets) {
-		return nil, false
-	}
-	for p, end := range keptEnds(local, cuts) {
-		if end > topics.OffsetAt(local.StartOffsets, p) && topics.OffsetAt(t.StartOffsets, p) == UnknownOffset {
-			return nil, false
-		}
-	}
-	return cuts, true
-}
-
-// shortensRetention reports whether the local topic is known to keep less once it mirrors t over a link: t has a lower
-// limit, and the link copies that config.
-func (t *PeerTopic) shortensRetention(local *TopicInfo, over *Link) bool {
-	if t.Retention == nil || local.Retention == nil {
-		return false
-	}
-
-	synced := strings.Fields(strings.ReplaceAll(over.ValueOrDefault("topic.config.sync.include"), ",", " "))
-	lowers := func(config string, own, theirs int64) bool {
-		return theirs >= 0 && (own < 0 || theirs < own) && slices.Contains(synced, config)
-	}
-	return lowers("retention.ms", local.Retention.Millis, t.Retention.Millis) || lowers("retention.bytes", local.Retention.Bytes, t.Retention.Bytes)
-}
-
-// truncation returns the part of a log that a restore removes, nil if an offset that decides it is unknown.
-//
-// A partition that loses its history to the peer's shorter retention is counted whole. A count up to the peer's start
-// would grow with that start, and so be outdated before an operator has accepted it. So is one that shares no offset with
-// the peer below the cut: nothing can show that the peer ever had its records.
-func (c *Cluster) truncation(over *Link, v *topicVerb) []link.PartitionTruncation {
-	local, err := c.localTopic(v.ctx, v.topic)
-	if err != nil {
-		return nil
-	}
-	for p, end := range v.local.EndOffsets {
-		if topics.OffsetAt(local.EndOffsets, p) < end { // the request is stored, and the host has already cut the log
-			local = v.local
-			break
-		}
-	}
-
-	peer := &v.peer
-	limits, err := peer.restoreOffsets(v.topic, &local)
-	if err != nil || len(local.EndOffsets) > len(limits) || len(local.EndOffsets) == 0 && len(limits) > 0 {
-		return nil
-	}
-
-	limits, known := peer.countableCuts(limits, &local)
-	if !known {
-		return nil
-	}
-
-	keepsLess := peer.shortensRetention(&local, over)
-	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
-	for i, end := range local.EndOffsets {
-		to := min(end, limits[i])
-		first := min(end, topics.OffsetAt(local.StartOffsets, i))
-		peerStart := topics.OffsetAt(peer.StartOffsets, i)
-		sharesNothing := peerStart >= min(end, topics.OffsetAt(peer.StopOffsets, i))
-		if losesHistory := peerStart > first && (sharesNothing || keepsLess); !losesHistory {
-			first = max(first, to)
-		}
-		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - first}
-	}
-	return cuts
+func isEitherCompacted(local *TopicInfo, peer *PeerTopic) bool {
+	return local.Compacted || local.WasCompacted || peer.Compacted
 }

@@ -307,7 +307,7 @@ func (c *Cluster) doAtPeer(ctx context.Context, l *linkRecord, m *mirrorRecord, 
 	case fsm.WaitForPeer:
 		e, source, err = c.reverseProgress(ctx, l, m)
 	case fsm.FindTruncationOffsets:
-		e, source.id, err = c.peerStopOffsets(ctx, l, m, compare)
+		e, source.id, err = c.peerStopOffsets(ctx, l, m, d, compare)
 	}
 	return e, source, err
 }
@@ -388,7 +388,7 @@ func (c *Cluster) reverseProgress(ctx context.Context, l *linkRecord, m *mirrorR
 	// reverse began, from a peer with old data; or the peer never began it, or has lost
 	// its data, and the fence must not last for ever.
 	old := m.State.Status == link.MirrorPendingMirror && t.LinkID == l.ID && t.HighSequence < m.State.Attempt
-	if old && c.now().Sub(m.StateTime) < time.Duration(retryTimeout(l))*time.Millisecond {
+	if old && c.isWithinRetryTimeout(l, m) {
 		return e, source, nil
 	}
 	e, _ = fsm.PeerNews(m.State, t.Status, t.Sequence, t.StopOffsets)
@@ -398,8 +398,13 @@ func (c *Cluster) reverseProgress(ctx context.Context, l *linkRecord, m *mirrorR
 	return e, source, nil
 }
 
+// isWithinRetryTimeout reports whether m has had its status for less than cluster.link.retry.timeout.ms.
+func (c *Cluster) isWithinRetryTimeout(l *linkRecord, m *mirrorRecord) bool {
+	return c.now().Sub(m.StateTime) < time.Duration(retryTimeout(l))*time.Millisecond
+}
+
 // peerStopOffsets asks the peer for the stop offsets and the id of its topic. It may note the fenced log in m.
-func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorRecord, compare compareRecords) (fsm.MirrorEvent, string, error) {
+func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorRecord, d *Duty, compare compareRecords) (fsm.MirrorEvent, string, error) {
 	if m.State.Unfenced && c.opts.Policy.AwaitFence || hasDiverged(&m.Mirror) {
 		return fsm.MirrorEvent{}, m.SourceID, nil // no offsets would be accepted
 	}
@@ -421,19 +426,26 @@ func (c *Cluster) peerStopOffsets(ctx context.Context, l *linkRecord, m *mirrorR
 	if !c.wasMirrored(&local, &t) {
 		return stalled(link.TaskRemoteMirrorNotFound), m.SourceID, nil
 	}
-	offsets, err := t.restoreOffsets(m.Topic, &local)
+	stops, err := t.restoreOffsets(m.Topic, &local)
 	if err != nil { // partitions were added after the verb
 		return stalled(link.TaskInvalidRequest), m.SourceID, nil
 	}
 	if _, unread := c.unreadFences.Load(m.restoreID()); unread {
 		m.setFencedLog(&local)
 	}
-	offsets, known := t.lowerUnsafeCuts(offsets, &local)
+	offsets, known := t.lowerUnsafeCuts(stops, &local)
 	if !known {
 		return stalled(link.TaskUnknownTopicOrPartition), m.SourceID, nil
 	}
 	if err := c.checkFencedLog(ctx, m.Topic, &local, &t, compare); err != nil {
 		return fsm.MirrorEvent{}, "", err
 	}
-	return fsm.MirrorEvent{Name: fsm.EventOffsetsAgreed, Offsets: offsets, Sequence: t.Sequence}, t.ID, nil
+
+	cuts := restoreCuts{topic: m.Topic, local: &local, peer: &t, stops: stops, offsets: offsets}
+	if !d.Facts.Has(fsm.GroupActive) { // otherwise no offsets are accepted
+		if err := c.settleCuts(ctx, l, m, &cuts); err != nil {
+			return fsm.MirrorEvent{}, "", err
+		}
+	}
+	return fsm.MirrorEvent{Name: fsm.EventOffsetsAgreed, Offsets: cuts.offsets, Sequence: t.Sequence}, t.ID, nil
 }

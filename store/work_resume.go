@@ -101,9 +101,10 @@ func (c *Cluster) textOfInterruptedRestore() string {
 }
 
 // warnOfRestore logs a message at most once a minute, because thousands of topics can be restored together.
-func (c *Cluster) warnOfRestore(ctx context.Context, message, topic string) {
+func (c *Cluster) warnOfRestore(ctx context.Context, message, topic string, more ...slog.Attr) {
 	if c.restoreWarnings.Allow(message, realNow()) {
-		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message, slog.String("cluster", c.id), slog.String("example", topic))
+		attrs := []slog.Attr{slog.String("cluster", c.id), slog.String("example", topic)}
+		c.opts.Logger.LogAttrs(ctx, slog.LevelWarn, message, append(attrs, more...)...)
 	}
 }
 

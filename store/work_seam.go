@@ -47,6 +47,11 @@ func (s hostSeam) Deliver(ctx context.Context, d Duty, compare compareRecords) e
 	return s.c.deliverComparing(ctx, d, compare)
 }
 
+func (s hostSeam) UseSearch(search offsetSearch) (stop func()) {
+	s.c.offsetSearch.Store(&search)
+	return func() { s.c.offsetSearch.CompareAndSwap(&search, nil) }
+}
+
 func (s hostSeam) GetLink(ctx context.Context, name string) (Link, error) {
 	r, err := s.c.readLink(ctx, name)
 	return r.public(), err

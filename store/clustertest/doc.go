@@ -25,6 +25,8 @@
 //   - Auto-create runs every topic.config.sync.ms, and skips a selected topic that can't be mirrored. A host uses
 //     metadata.max.age.ms, and shows INVALID_REQUEST_ERROR.
 //   - The log of a new mirror topic exists at once, with its configs. Under a host, the first duty creates the log.
+//   - A restore empties each partition that starts later than on the other cluster. A host with a Copier keeps it if it
+//     lacks only expired records.
 //   - Lags are current, but without UseKafkaLogs they freeze in an outage. A host shows the last known lags, or none.
 //   - An ACTIVE topic shows a reason in the next step, but few without UseKafkaLogs, and none for an outage. A host waits
 //     10 seconds.

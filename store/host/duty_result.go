@@ -31,13 +31,13 @@ func (d *duty) beginTruncation(ctx context.Context, job *Job) error {
 		return d.checkTruncation(ctx)
 	}
 
-	ends, unread := d.localEnds(ctx) // first, because the check must be recent when Truncate begins
+	local, unread := d.localTopic(ctx) // first, because the check must be recent when Truncate begins
 	if err := d.checkTruncation(ctx); err != nil {
 		return err
 	}
 
 	attrs := []slog.Attr{slog.Any("offsets", d.Offsets)}
-	switch {
+	switch ends := local.EndOffsets; {
 	case unread != nil:
 		attrs = append(attrs, slog.Any("error", fmt.Errorf("the old ends are unknown: %w", unread)))
 	case ends == nil:
@@ -46,8 +46,21 @@ func (d *duty) beginTruncation(ctx context.Context, job *Job) error {
 	default: // there is nothing to cut
 		return nil
 	}
+	if anew := countCopiedAnew(&local, d.Offsets); unread == nil && anew > 0 {
+		attrs = append(attrs, slog.Int("partitions_copied_anew", anew))
+	}
 	job.attempt.Log(ctx, slog.LevelInfo, "a topic is cut for its restore, and loses its records from these offsets on", attrs...)
 	return nil
+}
+
+// countCopiedAnew returns the number of partitions that must copy all records of their new source after these cuts.
+func countCopiedAnew(local *store.TopicInfo, cuts []int64) (partitions int) {
+	for p := range topics.Beyond(local.EndOffsets, cuts) {
+		if local.Compacted || local.WasCompacted || cuts[p] <= topics.OffsetAt(local.StartOffsets, p) {
+			partitions++
+		}
+	}
+	return partitions
 }
 
 // truncate calls Truncate, and returns an error if a partition still ends beyond the offset at which it was to be cut.
@@ -72,10 +85,15 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 // localEnds returns the end offsets of the duty's topic on this cluster, or nil if the server has no [store.Topics] or
 // that gives no ends.
 func (d *duty) localEnds(ctx context.Context) ([]int64, error) {
+	info, err := d.localTopic(ctx)
+	return info.EndOffsets, err
+}
+
+// localTopic describes the duty's topic on this cluster. The result is zero if the server has no [store.Topics].
+func (d *duty) localTopic(ctx context.Context) (store.TopicInfo, error) {
 	local := d.host.cluster.Topics()
 	if local == nil {
-		return nil, nil
+		return store.TopicInfo{}, nil
 	}
-	info, err := local.Topic(ctx, d.Topic)
-	return info.EndOffsets, err
+	return local.Topic(ctx, d.Topic)
 }

@@ -10,6 +10,9 @@ var (
 	ErrPeerSilent = errors.New("no answer within Options.PeerTimeout")
 )
 
+// ErrSearchSilent means that the search of a restore for expired records has timed out.
+var ErrSearchSilent = errors.New("Source.Describe has not answered a search by timestamp in time")
+
 // The errors of AutoCreateMirror.
 var (
 	// ErrEcho is for a source topic that is itself a mirror topic.

@@ -22,6 +22,12 @@ type Work = struct {
 	Record []byte
 }
 
+// OffsetSearch asks the other cluster of l, which has its secrets, about a topic that must have this id. It returns for
+// each partition the offset of the first record whose timestamp is not before since, or the end if there is none. The
+// result is nil if the records have no timestamps, or if the host can't read them. It returns well before the deadline of
+// ctx, if need be with [hostcall.ErrSearchSilent].
+type OffsetSearch = func(ctx context.Context, l *store.Link, topic, topicID string, since time.Time) ([]int64, error)
+
 // Store is the side of a [store.Cluster] that only hosts of this module use. It is safe for concurrent use.
 type Store interface {
 	// Work is [store.Cluster.Work], and also yields each FAILED mirror topic that has no duties. Its loop need not wait
@@ -38,6 +44,8 @@ type Store interface {
 	// Deliver is [store.Cluster.Deliver]. Before it agrees to the offsets of a restore, it calls compare with the fenced log
 	// and the offsets below which that must equal the peer's. If compare describes a difference, the restore waits for good.
 	Deliver(ctx context.Context, d store.Duty, compare func(ctx context.Context, local store.TopicInfo, below []int64) (difference string, _ error)) error
+	// UseSearch lets restores and their dry runs keep the partitions that lack only expired records, until stop is called.
+	UseSearch(search OffsetSearch) (stop func())
 
 	// GetLink, GetMirror and ListMirrors read like the operations of users, but are not authorized, counted or traced.
 	GetLink(ctx context.Context, name string) (store.Link, error)

@@ -1,0 +1,109 @@
+package store
+
+import (
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
+	"github.com/clusterlink-go/clusterlink/store/internal/topics"
+)
+
+// countTruncations sets [MirrorResult].Truncated for the accepted restores. It uses the logs as they were before the
+// commit, because a host may have cut and refilled them since.
+func (r *verbRequest) countTruncations(verbs []*topicVerb) {
+	var isAnySilent, isAnyAnswered atomic.Bool
+	pacing.Concurrently(verbs, func(v *topicVerb) {
+		if v.err != nil {
+			return
+		}
+		cuts, known := v.cutsToCount()
+		if !known {
+			return
+		}
+
+		if !r.isSearchSilent && len(cuts.emptiedForTheirStart()) > 0 {
+			err := r.c.keepCompletePartitions(v.ctx, &r.link, &cuts)
+			if errors.Is(err, hostcall.ErrSearchSilent) {
+				isAnySilent.Store(true)
+			} else {
+				isAnyAnswered.Store(true)
+			}
+			if err != nil && v.ctx.Err() == nil {
+				r.c.warnOfRestore(v.ctx, "the count of a restore may be too high, because the other cluster has not said which records have expired",
+					v.topic, slog.Any("error", err))
+			}
+		}
+		v.result.Truncated = cuts.truncation(&r.link.Link)
+	})
+
+	if isAnySilent.Load() && !isAnyAnswered.Load() {
+		r.isSearchSilent = true
+	}
+}
+
+// cutsToCount returns the cuts of a restore. It reports false if an offset that decides the count is unknown.
+func (v *topicVerb) cutsToCount() (_ restoreCuts, known bool) {
+	stops, err := v.peer.restoreOffsets(v.topic, &v.local)
+	if ends := len(v.local.EndOffsets); err != nil || ends > len(stops) || ends == 0 && len(stops) > 0 {
+		return restoreCuts{}, false
+	}
+
+	offsets, known := v.peer.countableCuts(stops, &v.local)
+	return restoreCuts{topic: v.topic, local: &v.local, peer: &v.peer, stops: stops, offsets: offsets}, known
+}
+
+// countableCuts is lowerUnsafeCuts for a count. That also needs the local ends, and the peer's start of each partition
+// that keeps records: they go too if that start is beyond the cut.
+func (t *PeerTopic) countableCuts(stops []int64, local *TopicInfo) (_ []int64, known bool) {
+	cuts, known := t.lowerUnsafeCuts(stops, local)
+	if !known || hasUnknownEnd(local.StartOffsets, local.EndOffsets) {
+		return nil, false
+	}
+	for p, end := range keptEnds(local, cuts) {
+		if end > topics.OffsetAt(local.StartOffsets, p) && topics.OffsetAt(t.StartOffsets, p) == UnknownOffset {
+			return nil, false
+		}
+	}
+	return cuts, true
+}
+
+// shortensRetention reports whether the local topic is known to keep less once it mirrors t over a link: t has a lower
+// limit, and the link copies that config.
+func (t *PeerTopic) shortensRetention(local *TopicInfo, over *Link) bool {
+	if t.Retention == nil || local.Retention == nil {
+		return false
+	}
+
+	synced := strings.Fields(strings.ReplaceAll(over.ValueOrDefault("topic.config.sync.include"), ",", " "))
+	lowers := func(config string, own, theirs int64) bool {
+		return theirs >= 0 && (own < 0 || theirs < own) && slices.Contains(synced, config)
+	}
+	return lowers("retention.ms", local.Retention.Millis, t.Retention.Millis) || lowers("retention.bytes", local.Retention.Bytes, t.Retention.Bytes)
+}
+
+// truncation returns the part of a log that a restore removes.
+//
+// A partition that loses its history to the peer's shorter retention is counted whole. A count up to the peer's start
+// would grow with that start, and so be outdated before an operator has accepted it. So is one that shares no offset with
+// the peer below the cut: nothing can show that the peer ever had its records.
+func (r *restoreCuts) truncation(over *Link) []link.PartitionTruncation {
+	local, peer := r.local, r.peer
+	keepsLess := peer.shortensRetention(local, over)
+	cuts := make([]link.PartitionTruncation, len(local.EndOffsets))
+	for i, end := range local.EndOffsets {
+		to := min(end, r.offsets[i])
+		first := min(end, topics.OffsetAt(local.StartOffsets, i))
+		peerStart := topics.OffsetAt(peer.StartOffsets, i)
+		sharesNothing := peerStart >= min(end, topics.OffsetAt(peer.StopOffsets, i))
+		if losesHistory := peerStart > first && (sharesNothing || keepsLess); !losesHistory {
+			first = max(first, to)
+		}
+		cuts[i] = link.PartitionTruncation{PartitionID: i, OffsetTruncatedTo: to, MessagesTruncated: end - first}
+	}
+	return cuts
+}
