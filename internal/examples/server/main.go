@@ -43,9 +43,16 @@ func start(ctx context.Context) (map[string]*broker, error) {
 		}
 		b.use(h.Cluster())
 		b.monitor = h.Monitor()
-		go func() { slog.Info("ended", "error", h.Run(ctx, nil)) }()
+		go runOrExit(ctx, h)
 	}
 	return map[string]*broker{"east": east, "west": west}, nil
+}
+
+// runOrExit ends the process if Run fails, because a server must not serve clients without it.
+func runOrExit(ctx context.Context, h *host.Host) {
+	if err := h.Run(ctx, nil); err != nil {
+		log.Fatal(err)
+	}
 }
 
 // cleanEvery cleans all topics until ctx is done. Each has a goroutine of its own, so one that hangs holds up no other.
