@@ -28,7 +28,7 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // A server keeps these rules:
 //
 //  1. A log has one Gate, where the log is written: with several processes, at the leader of each partition.
-//     A process that has a duty for the topic sends it there.
+//     A process that has a duty for the topic sends it there. For logs without a leader, see below.
 //  2. The server calls the Gate and changes the log under one lock, which [store.Topics] also takes. The Gate
 //     has no lock of its own.
 //  3. Drain, Stop, Fence and Truncate call [Gate.AdmitDuty] even if they have nothing to change.
@@ -37,6 +37,12 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 //     log gets another leader, and after an import or a loaded backup of the store.
 //
 // The zero Gate has admitted no writer.
+//
+// # A log that several processes write
+//
+// If each process has a Gate for the same log, a fence resets only one of them. So store a counter with the topic's name.
+// Under the lock that all processes share, raise it in each duty except Fetch, at a deletion, and whenever the writer
+// changes between clients and duties. A process that finds a new value replaces its Gate by a zero one before it asks.
 //
 // # A topic that is created twice
 //

@@ -57,6 +57,7 @@
 //   - A [store.TopicInfo].WasCompacted that is lost when compaction is switched off, or at a restart.
 //   - A breach of the rules of "loop" in Drain, or by a server that makes its checks with a context of its own. A wrong
 //     order of the descriptions if the mirror topic's does not wait for an append.
+//   - A fence that misses the [host.Gate] of another process, unless Produce goes to a second instance of the server.
 //   - Wrong errors of a [host.MultiPartitionLog], because the kit can't make a disk fail.
 //   - Faults of a [host.LargeAppendLog] in calls of more than 4 MiB, or of more than it stores in 100 ms; and in any
 //     large call if the server rejects records of 60 kB.
