@@ -20,6 +20,10 @@ func (c *Copier) Delete(ctx context.Context, topic string, remove func() error) 
 	var failure error
 	err := cluster.DeleteTopic(ctx, topic, func(ctx context.Context) error {
 		return c.withTopic(ctx, topic, func(t *localTopic) error {
+			if err := c.checkNotReplaced(t); err != nil {
+				return err
+			}
+
 			defer c.readers.notify(topic)
 			defer t.forget()
 			if cached := t.state.Load(); cached != nil {

@@ -101,6 +101,7 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	}
 	host := r.cfg.Host
 	if id.replacedBy(p.table.Hosts[host], p.hosts[host].revision) {
+		r.seen.update(id.process, p.table)
 		return nil, ErrReplaced
 	}
 	if !id.claimed {
@@ -116,6 +117,7 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	t := r.changeRoster(p, next)
 	t.Ops = append(t.Ops, kv.Op{Key: r.hostKey(host), Value: record.encode()})
 
+	r.seen.begin(id.process, next)
 	rev, err := r.cfg.Backend.Commit(ctx, t)
 	if !errors.Is(err, kv.ErrConflict) {
 		id.claimed = true

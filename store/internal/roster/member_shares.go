@@ -18,8 +18,10 @@ func (m *Membership) TermOf(t Table, name string) kv.Revision {
 }
 
 // MarkSurplus chooses the shares that this host gives to others, and reports whether the choice has changed. The host
-// must stop their work, and then call [Membership.ReleaseSurplus].
+// must stop their work, and then call [Membership.ReleaseSurplus]. The table is also kept for [Roster.OtherHosts].
 func (m *Membership) MarkSurplus(t Table) bool {
+	m.roster.seen.update(m.process, t)
+
 	host, earlier := m.roster.cfg.Host, m.surplus
 	plan := m.surplus.freeIn(t, host).deal(time.Now())
 	for {

@@ -40,6 +40,7 @@ type Config struct {
 type Roster struct {
 	cfg       Config
 	lastTable atomic.Pointer[decodedTable]
+	seen      lastSeen
 
 	others struct { // the newest record of a host
 		sync.Mutex

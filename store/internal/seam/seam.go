@@ -72,6 +72,11 @@ type Store interface {
 
 	// CountHosts returns the number of processes that share the cluster's work.
 	CountHosts(ctx context.Context) (int, error)
+	// Process returns the id under which Work has last tried to join the hosts, or "".
+	Process() string
+	// OtherHosts returns a new map with the names of the other hosts, by the id of their process. It reads nothing, but is
+	// at least as recent as the work that Work has yielded.
+	OtherHosts() map[string]string
 	// RosterSeen changes when Work has yielded the work that follows from a change of hosts or shares. It reads nothing.
 	RosterSeen() kv.Revision
 
