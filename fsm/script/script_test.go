@@ -224,3 +224,11 @@ func runUnderBothPolicies(t *testing.T, text string) {
 		}
 	}
 }
+
+func TestParseSkipsAByteOrderMark(t *testing.T) {
+	for _, text := range []string{"do L create\r\n", "# a comment\ndo L create\n"} {
+		if _, wrong := script.Parse("\ufeff" + text); len(wrong) > 0 {
+			t.Errorf("%q after the mark: %v", text, wrong)
+		}
+	}
+}

@@ -16,11 +16,11 @@ type Line struct {
 	Words []string
 }
 
-// Read returns the commands of a text. A # begins a comment.
+// Read returns the commands of a text. A # begins a comment. It skips a byte order mark.
 func Read(text string) []Line {
 	var list []Line
 	n := 0
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
 		n++
 		line, _, _ = strings.Cut(line, "#")
 		if words := strings.Fields(line); len(words) > 0 {
