@@ -9,7 +9,7 @@ import (
 )
 
 // looks are the commands that change nothing.
-var looks = []string{"expect", "copy", "records", "offset", "deny"}
+var looks = []string{"expect", "copy", "records", "offset", "deny", "deny-each"}
 
 // TestNames: every runbook comes true, and no line of it can be left out.
 func TestNames(t *testing.T) {
@@ -95,6 +95,13 @@ func TestRanges(t *testing.T) {
 				t.Errorf("%v, want %q", err, tt.wantError)
 			}
 		})
+	}
+}
+
+func TestARunbookMayBeginWithAByteOrderMark(t *testing.T) {
+	const text = "\ufeffclusters a b\n"
+	if _, err := runbook.Run(t.Context(), text); err != nil || !runbook.Is(text) {
+		t.Errorf("Run returns %v and Is %t, want nil and true", err, runbook.Is(text))
 	}
 }
 
