@@ -9,6 +9,9 @@ import (
 // Code returns an error that makes a code of the API show: a [link.TaskErrorCode] for a
 // task, or for a duty, whose mirror topic then does not advance; a [link.LinkError]
 // for a probe; a [link.MirrorError] for a fetch, whose mirror topic then fails.
+//
+// Set the fault's On.What to that action, because another one can use the fault up. For a MirrorError, the default is
+// "fetch", unless the fault has an On.Actor, an On.When or a Count of -1.
 func Code[T link.TaskErrorCode | link.LinkError | link.MirrorError](code T) error {
 	switch c := any(code).(type) {
 	case link.TaskErrorCode:

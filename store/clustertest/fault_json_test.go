@@ -123,3 +123,39 @@ func FuzzFaultJSON(f *testing.F) {
 		}
 	})
 }
+
+// mirroredWithFault returns a world in which west mirrors the topic orders, and the handle of a fault in JSON.
+func mirroredWithFault(t *testing.T, text string) (*clustertest.T, *clustertest.Handle) {
+	w := clustertest.NewT(t, "east", "west")
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 1)
+	w.Mirror("west", "dr", "orders")
+	w.Settle()
+
+	var f clustertest.Fault
+	if err := json.Unmarshal([]byte(text), &f); err != nil {
+		t.Fatal(err)
+	}
+	return w, w.Fault(f)
+}
+
+func TestAFaultWithASenderAffectsRequestsBetweenClusters(t *testing.T) {
+	for _, effect := range []string{`"drop": true`, `"status": 503`} {
+		t.Run(effect, func(t *testing.T) {
+			w, fault := mirroredWithFault(t, `{"on": {"from": "west"}, "count": -1, `+effect+`}`)
+			_, err := w.Cluster("west").AlterMirror(t.Context(), "dr", "orders", link.ReverseAndStart, nil) // west asks east
+			if err == nil || fault.Hits() == 0 {
+				t.Errorf("the reversal returns %v and the fault has %d hits, want an error and a hit", err, fault.Hits())
+			}
+		})
+	}
+}
+
+func TestAMirrorErrorWaitsForAFetch(t *testing.T) {
+	for _, members := range []string{`"on": {}`, `"on": {"topic": "orders"}`, `"on": {"cluster": "west"}, "count": 2`} {
+		t.Run(members, func(t *testing.T) {
+			w, _ := mirroredWithFault(t, `{"mirror_error": "UNEXPECTED_TRUNCATION", `+members+`}`)
+			w.Eventually("west", "orders", link.MirrorFailed)
+		})
+	}
+}
