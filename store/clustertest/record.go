@@ -16,10 +16,14 @@ import (
 const Becomes = "becomes"
 
 // Record starts to record actions for [World.Trace] and keeps the latest n; 0 stops it.
-func (w *World) Record(latest int) {
+func (w *World) Record(latest int) { w.recordAndLog(latest, latest) }
+
+// recordAndLog is Record with another number of actions for the log of a failed test.
+func (w *World) recordAndLog(latest, logged int) {
 	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.logged = max(logged, 0)
 	w.startRecording(latest)
 }
 
@@ -43,7 +47,20 @@ func (w *World) Trace() *Trace {
 	w.catchUp()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.forgetActions(w.kept)
+	return w.traceOfLatest(w.kept)
+}
+
+// traceToLog returns the end of the trace for a test that has failed and ended.
+func (w *World) traceToLog() *Trace {
+	w.catchUp()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.traceOfLatest(w.logged)
+}
+
+// traceOfLatest drops all but the latest actions, and returns their trace. The caller must hold the lock.
+func (w *World) traceOfLatest(latest int) *Trace {
+	w.forgetActions(latest)
 	t := &Trace{Actions: make([]Action, 0, len(w.stood)+len(w.actions))}
 	for a := range w.stood {
 		a.Status = w.stood[a]

@@ -16,7 +16,8 @@ type Trace struct {
 	Actions  []Action
 }
 
-// Select returns the actions that match m, such as all promotions by a client.
+// Select returns the actions that match m, such as all promotions by a client. A trace has only the latest
+// actions: 100 000 under [NewT], or the number of [World.Record].
 func (t *Trace) Select(m Match) []Action {
 	var list []Action
 	for i := range t.Actions {

@@ -3,6 +3,7 @@ package clustertest_test
 import (
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -183,5 +184,63 @@ func TestFold(t *testing.T) {
 	}
 	if want := []string{"cut ", "mirror a +1", "mirror b", "mirror d", "promote b", "late d"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// failedTB is a test that has failed, and keeps its log.
+type failedTB struct {
+	*testing.T
+	log string
+}
+
+func (*failedTB) Failed() bool                      { return true }
+func (f *failedTB) Logf(format string, args ...any) { f.log += fmt.Sprintf(format, args...) }
+
+func TestATestKeepsMoreActionsThanItLogs(t *testing.T) {
+	for _, c := range []struct {
+		name                      string
+		record, actions, wantKept int
+		wantLogged                string
+	}{
+		{"all are kept", 0, 1000, 1000, "×200"},
+		{"the limit", 0, 100_001, 100_000, "×200"},
+		{"Record sets both numbers", 500, 1000, 500, "×500"},
+	} {
+		var tb failedTB
+		t.Run(c.name, func(t *testing.T) {
+			tb.T = t
+			w := clustertest.NewT(&tb, "east")
+			w.CreateTopic("east", "orders", 1)
+			if c.record > 0 {
+				w.Record(c.record)
+			}
+			for range c.actions {
+				w.Produce("east", "orders", 1)
+			}
+			if got := len(w.Trace().Select(clustertest.Match{What: "produce 1 to"})); got != c.wantKept {
+				t.Errorf("Select finds %d actions, want %d", got, c.wantKept)
+			}
+		})
+		if tb.T != nil && !slices.Contains(strings.Fields(tb.log), c.wantLogged) {
+			t.Errorf("%s: the log lacks %s:\n%s", c.name, c.wantLogged, tb.log)
+		}
+	}
+}
+
+func TestSelectFindsAFailoverBeforeManyReversals(t *testing.T) {
+	w := clustertest.NewT(t, "east", "west")
+	w.Link("dr", "east", "west")
+	verb := link.Failover
+	for i := range 21 {
+		topic := fmt.Sprint("t", i)
+		w.CreateTopic("east", topic, 1)
+		w.Mirror("west", "dr", topic)
+		w.Alter("west", "dr", topic, verb)
+		verb = link.ReverseAndStart
+	}
+	w.Settle()
+
+	if got := len(w.Trace().Select(clustertest.Match{What: "failover"})); got != 1 {
+		t.Errorf("Select finds %d failovers, want 1", got)
 	}
 }

@@ -69,6 +69,8 @@ type World struct {
 	// actions are the latest actions; at least the last kept ones stay recorded.
 	actions []Action
 	kept    int
+	// logged is the number of actions that a failed test logs.
+	logged int
 	// stood has the statuses of links and mirror topics before the first of these actions.
 	stood map[Action]string
 }
