@@ -46,11 +46,14 @@ func TestExampleOfFaults(t *testing.T) {
 	defer server.Close()
 
 	promote := clustertest.Match{What: "promote"}
-	w.Fault(clustertest.Fault{On: promote, Err: clustertest.HTTPStatus(429)})
-	w.Fault(clustertest.Fault{On: promote, Err: clustertest.ErrDropped, After: true})
+	limited := w.Fault(clustertest.Fault{On: promote, Err: clustertest.HTTPStatus(429)})
+	dropped := w.Fault(clustertest.Fault{On: promote, Err: clustertest.ErrDropped, After: true})
 
 	promoteWithRetries(t, server.URL, "west", "dr", "orders") // the client under test
 	w.Eventually("west", "orders", link.MirrorStopped)
+	if limited.Hits() != 1 || dropped.Hits() != 1 { // a fault that never fires fails no test by itself
+		t.Error("the client has not met both faults")
+	}
 }
 
 // promoteWithRetries expects to need three requests.
