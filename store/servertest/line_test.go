@@ -96,3 +96,16 @@ func TestReplayOfNothing(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestReplayNeedsACallToAKnownCluster(t *testing.T) {
+	const unknown = `{"method":"POST","path":"/clusters/lkc-west/links?link_name=dr","status":204,"body":{}}`
+	err := Replay(t.Context(), right(t), strings.NewReader(unknown), nil)
+	if err == nil || !strings.Contains(err.Error(), "nothing was checked") {
+		t.Errorf("with other ids, Replay returns %v, want that nothing was checked", err)
+	}
+
+	const known = `{"method":"GET","path":"/clusters/west/links"}`
+	if err := Replay(t.Context(), right(t), strings.NewReader(unknown+known), nil); err != nil {
+		t.Errorf("with one known id, Replay returns %v", err)
+	}
+}

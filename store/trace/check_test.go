@@ -134,3 +134,33 @@ func TestNothingChecked(t *testing.T) {
 		})
 	}
 }
+
+func TestWhichAnswersCountAsChecked(t *testing.T) {
+	for _, c := range []struct {
+		method, path string
+		status       int
+		counts       bool
+	}{
+		{"DELETE", "links/L", 204, true},
+		{"DELETE", "links/L", 400, true},
+		{"GET", "links/L", 404, true},
+		{"GET", "links", 401, false},
+		{"GET", "links", 403, false},
+		{"GET", "links", 429, false},
+		{"GET", "links", 500, false},
+		{"GET", "links", 503, false},
+		{"POST", "topics", 201, false},
+		{"DELETE", "topics/t", 204, false},
+		{"POST", "topics/t/records", 200, false},
+	} {
+		t.Run(fmt.Sprint(c.method, " ", c.path, " ", c.status), func(t *testing.T) {
+			line := fmt.Sprintf(`{"method":%q,"path":"/clusters/east/%s","status":%d,"answer":{}}`, c.method, c.path, c.status)
+			if err := trace.Check(strings.NewReader(line)); (err == nil) != c.counts {
+				t.Errorf("alone, Check returns %v; want the line to count: %t", err, c.counts)
+			}
+			if err := trace.Check(strings.NewReader(linked + line)); !c.counts && err != nil {
+				t.Errorf("after a creation, Check returns %v", err)
+			}
+		})
+	}
+}
