@@ -83,6 +83,8 @@ var toolFolders = []string{".git", ".terraform", ".terragrunt-cache", "node_modu
 // It returns an error if a key is outside the repository, or if the search is incomplete: a folder can't be listed, a file
 // can't be read or has more than 64 MiB, or the repository has more than 200 000 files. It then marks the links for which it
 // has found a patch.
+//
+// Deprecated: Read the output of kustomize build, or use [Folder.MarkKustomized] and [MarkOverlays].
 func MarkPatched(repository fs.FS, files map[string]*File) error {
 	var index *patches.Index
 	var err error
