@@ -20,7 +20,7 @@ func (d *Document) isInModule() bool {
 }
 
 // readModules parses the files of Terraform modules, all of one root together.
-func readModules(current fs.FS, docs []*Document) {
+func readModules(current fs.FS, docs []*Document, calls []moduleCall) {
 	byRoot := map[string][]*Document{}
 	for _, d := range docs {
 		if d.module != nil && d.Err == nil {
@@ -28,7 +28,7 @@ func readModules(current fs.FS, docs []*Document) {
 			byRoot[d.root] = append(byRoot[d.root], d)
 		}
 	}
-	for _, c := range callsOf(docs) {
+	for _, c := range calls {
 		if c.called.module != nil && c.caller.root != c.called.root {
 			joinRoots(byRoot, c.caller.root, c.called.root)
 		}

@@ -15,7 +15,8 @@ import (
 // files of directories.
 func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	docs := l.Documents(args)
-	l.parseAll(docs)
+	calls := callsOf(docs)
+	l.parseAll(docs, calls)
 	collectSecrets(docs)
 
 	around := &surroundings{configs: configs{}, commands: commandsOf(docs), brokers: brokersOf(docs), aboutLinks: map[string]bool{}}
@@ -32,7 +33,7 @@ func (l *Linter) Read(args []string) (list []*Definition, passed []*Document) {
 	}
 
 	if len(list) > 0 {
-		for _, c := range callsOf(docs) {
+		for _, c := range calls {
 			if c.caller.Dir != c.called.Dir {
 				around.aboutLinks[c.caller.Dir] = true
 				around.aboutLinks[c.called.Dir] = true
@@ -57,10 +58,10 @@ type surroundings struct {
 }
 
 // parseAll parses the documents that are not skipped.
-func (l *Linter) parseAll(docs []*Document) {
+func (l *Linter) parseAll(docs []*Document, calls []moduleCall) {
 	current, done := openFolder(".")
 	defer done()
-	readModules(current, docs)
+	readModules(current, docs, calls)
 
 	byRoot := map[string][]*Document{}
 	for _, d := range docs {
@@ -129,10 +130,11 @@ var ErrNoLink = errors.New("no file in the directory defines a link")
 
 // noLinkIn returns the error for a directory without links. It names the first file that was skipped for an unusual reason.
 func noLinkIn(dir string, passed []*Document) error {
+	const hint = "for Kustomize, pipe the built manifests to the file name -; for Terraform, add the folder of the module that has the link"
 	if i := slices.IndexFunc(passed, func(d *Document) bool { return d.Dir == dir && d.Passed != definesNone && d.Passed != noFormat }); i >= 0 {
-		return fmt.Errorf("%w: in %s, %s", ErrNoLink, filepath.ToSlash(passed[i].Name), passed[i].Passed)
+		return fmt.Errorf("%w: in %s, %s; %s", ErrNoLink, filepath.ToSlash(passed[i].Name), passed[i].Passed, hint)
 	}
-	return ErrNoLink
+	return fmt.Errorf("%w; %s", ErrNoLink, hint)
 }
 
 // define returns the definitions of a document. The last one has no request: it contains the
