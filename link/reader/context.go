@@ -51,6 +51,8 @@ type Context struct {
 	Stretch int
 	// Declared is set for a resource of Terraform: its place in the file does not say when it is applied.
 	Declared bool
+	// Planned is set if that resource was read from a plan or a state, and not from the files of its module.
+	Planned bool
 	// Optional is set for a resource of Terraform that may not exist: its count, or that of its module's call, is
 	// 0 or unknown, or its for_each has a condition.
 	Optional bool
@@ -100,6 +102,7 @@ type Context struct {
 // Context returns what the file shows about where and when the link is created.
 func (i *Item) Context() Context {
 	c := i.context.or(i.LocalCluster)
+	c.Planned = i.planned
 	if !i.context.placed && i.Request != nil {
 		c.Other = cmp.Or(c.Other, symbolOf(i.otherCluster()))
 	}

@@ -29,7 +29,7 @@ func (f *found) plan(root *document.Node) {
 			list = append(list, n)
 		}
 	}
-	f.resources(list)
+	f.resources(list, readConfiguredModule(root.Get("configuration", "root_module")))
 	// In JSON syntax, a block is an object or a list of them.
 	p := provider{settings: root.Get("provider", "confluent").First()}
 	p.require(root.Get("terraform").First())
@@ -50,7 +50,8 @@ func (f *found) plan(root *document.Node) {
 }
 
 // resources reads the changed resources of a plan. If no link is changed, or for a state, it reads all resources.
-func (f *found) resources(list []*document.Node) {
+// configuration may be nil.
+func (f *found) resources(list []*document.Node, configuration *configuredModule) {
 	stopped := map[string]bool{} // by address; the state may know it when the change does not
 	for _, r := range list {
 		if isStopped(r.Get("values")) {
@@ -65,7 +66,7 @@ func (f *found) resources(list []*document.Node) {
 		case r.Get("mode").String() == "data":
 		case kind == mirrorResource && change != nil:
 			before, after := change.Get("before"), change.Get("after")
-			fillUnknown(after, change.Get("after_unknown"), r.Get("address").String())
+			fillUnknown(after, unknownAfter(r, configuration), r.Get("address").String())
 			if before != nil && deletes(change) { // and may create it again
 				f.deleteTopic(before, stopped[r.Get("address").String()] || isStopped(before))
 				before = nil
@@ -74,13 +75,17 @@ func (f *found) resources(list []*document.Node) {
 				f.operations = append(f.operations, mirrorOperations(before, after)...)
 			}
 		case kind == linkResource && change != nil:
-			f.linkChange(change, r.Get("address").String())
+			fillUnknown(change.Get("after"), unknownAfter(r, configuration), r.Get("address").String())
+			f.linkChange(change)
 		case kind == linkResource:
 			links = append(links, r.Get("values"))
 			for _, instance := range r.Get("instances").Each() {
 				links = append(links, instance.Get("attributes"))
 			}
 		}
+	}
+	for i := range f.operations {
+		f.operations[i].context.Planned = true
 	}
 	if f.items == nil {
 		for _, values := range links {
@@ -118,9 +123,8 @@ func deletes(change *document.Node) bool {
 }
 
 // linkChange reads the planned change of a link.
-func (f *found) linkChange(change *document.Node, address string) {
+func (f *found) linkChange(change *document.Node) {
 	before, after := change.Get("before"), change.Get("after")
-	fillUnknown(after, change.Get("after_unknown"), address)
 	if after == nil && before != nil && deletes(change) {
 		o := newOperation(link.OpDeleteLink, before.At)
 		o.context.Declared = true

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -86,4 +87,45 @@ func TestPlanRefused(t *testing.T) {
 			t.Errorf("%s: %q, want %q", name, got, tc.want)
 		}
 	}
+}
+
+func TestPlanLooksUpAnUnknownConfigInItsModule(t *testing.T) {
+	const (
+		omits         = `{"type":"confluent_cluster_link","name":"l","expressions":{}}`
+		sets          = `{"type":"confluent_cluster_link","name":"l","expressions":{"config":{}}}`
+		data          = `{"mode":"data","type":"confluent_cluster_link","name":"l"}`
+		inner         = `{"resources":[` + sets + `,` + data + `],"module_calls":{"module":{"module":{"resources":[` + omits + `]}}}}`
+		configuration = `{"root_module":{"resources":[` + omits + `],"module_calls":{"a":{"module":` + inner + `}}}}`
+		created       = `"actions":["create"],"before":null`
+	)
+	for _, c := range []struct{ name, module, change, wantUnknown string }{
+		{"omitted", "", created, ""},
+		{"set in a module", "module.a.", created, "*"},
+		{"omitted in a nested module", "module.a[0].module.module[1].", created, ""},
+		{"a key that looks like a module", `module.a["x\"].module.module[\"y"].`, created, "*"},
+		{"a module that is not shown", "module.b.", created, "*"},
+		{"replaced", "", `"actions":["delete","create"],"before":{}`, ""},
+		{"updated", "", `"actions":["update"],"before":{}`, "*"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			plan := `{"resource_changes":[{"type":"confluent_cluster_link","address":` + strconv.Quote(c.module+"confluent_cluster_link.l") +
+				`,"change":{` + c.change + `,"after":{"link_name":"dr"},"after_unknown":{"config":true}}}],"configuration":` + configuration + `}`
+			if i := Read("f.json", []byte(plan), Terraform)[0]; i.Name != "dr" || i.Unknown() != c.wantUnknown {
+				t.Errorf("link %q has the unknown configs %q, want dr and %q", i.Name, i.Unknown(), c.wantUnknown)
+			}
+		})
+	}
+}
+
+func FuzzResourceAddress(f *testing.F) {
+	f.Add(`x"].module.a["y`)
+	inner := &configuredModule{setFields: map[string][]string{"t.n": {"config"}}}
+	root := &configuredModule{calls: map[string]*configuredModule{"a": inner}}
+	f.Fuzz(func(t *testing.T, key string) {
+		root.fieldsSetBy(key)
+		address := "module.a[" + strconv.Quote(key) + "].t.n[" + strconv.Quote(key) + "]"
+		if fields, _ := root.fieldsSetBy(address); len(fields) != 1 {
+			t.Errorf("%s sets %q, want config", address, fields)
+		}
+	})
 }

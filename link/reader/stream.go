@@ -22,7 +22,8 @@ const maxKept = 16 << 20
 // ReadStream reads a plan or a state, as "terraform show -json" prints it, of any length:
 // only resources of links and mirror topics are kept, so memory is bounded. Each may have
 // [link.MaxBytes], all of them 16 MiB, and the stream most bytes (0 or less: 4 GiB); if
-// there is more, a finding says that the rest was not read.
+// there is more, a finding says that the rest was not read. It skips the section
+// "configuration", so the configs of a new link that sets none stay unknown.
 //
 // It is for files longer than [link.MaxBytes] for which [Streamed] returns true. Offsets
 // are those in [File.Kept], the text to mask and to quote from; Position returns line and
@@ -47,7 +48,7 @@ func ReadStream(file string, r io.Reader, most int64) (*File, error) {
 	found := &found{budget: newBudget(disk{}), settings: map[string]bool{}, none: noResource}
 	if len(s.kept) > 0 {
 		values, _ := document.ParseJSON(s.kept)
-		found.resources(values)
+		found.resources(values, nil)
 	}
 	if err != nil {
 		found.fail(s.failure(err))

@@ -217,11 +217,11 @@ func (p *planner) reportUncompared(item *reader.Item, d *validate.Difference, ch
 		switch value, wanted := item.Request.Value(name); {
 		case isSent(name), !wanted:
 		case text.Unresolved(value):
-			p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", shownName(name)+" is not compared: the definition has an expression instead of a value", cureUnresolved)
+			p.add(codeUnresolved, validate.SeverityInfo, item.Name, "", shownName(name)+" is not compared: the definition has an expression instead of a value", cureFor(item, cureUnresolved))
 		case name == prefixCopyKey:
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", name+" is not set: the service ignores it, and the link does not have that prefix", "Rename it to "+prefixKey+".")
 		case slices.Contains(filterOf[:], [2]string{name, d.WaitsFor[name]}):
-			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", name+" is not set: the sync would start without its wanted filters", cureUnresolved)
+			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", name+" is not set: the sync would start without its wanted filters", cureFor(item, cureUnresolved))
 		case d.WaitsFor[name] != "":
 			p.reportWaiting(item, d, name)
 		default:
@@ -245,7 +245,7 @@ func (p *planner) reportWaiting(item *reader.Item, d *validate.Difference, name 
 	if isSecret(name) || d.WaitsFor[cause] != "" || len(d.Invalid)+len(d.Fixed) > 0 {
 		severity = validate.SeverityInfo
 	}
-	cure := cureUnresolved
+	cure := cureFor(item, cureUnresolved)
 	switch {
 	case d.WaitsFor[cause] != "":
 		cure = ""
@@ -424,7 +424,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 	mode, _ := item.Request.Value("link.mode")
 	if item.Unknown() == "*" || text.Templated(mode) {
 		p.add(codeUnresolved, validate.SeverityError, item.Name, "", "the link is not created: a part of its definition was not read, or its mode is an expression",
-			cureUnread)
+			cureFor(item, cureUnread))
 		return false
 	}
 
@@ -449,8 +449,12 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 // checkMirrorSettings reports whether a mirror topic can be created as it is defined, and adds findings if not.
 func (p *planner) checkMirrorSettings(m *mirror) bool {
 	if p.partlyRead[m.link] {
+		cure := cureFinished
+		if p.terraformPlanHasHole {
+			cure = curePlanned
+		}
 		p.add(codeUnresolved, validate.SeverityError, m.link, m.topic,
-			"the mirror topic is not created: its name and its first record depend on the configs of its link, which were not all read", cureFinished)
+			"the mirror topic is not created: its name and its first record depend on the configs of its link, which were not all read", cure)
 		return false
 	}
 	if name := p.creationWaitsFor[m.link]; name != "" {

@@ -53,6 +53,15 @@ type wantedMirror struct {
 	changedBy string
 	// statusIgnored is set if the status is wanted only for a new topic.
 	statusIgnored bool
+	// planned is the [reader.Context.Planned] of the definition.
+	planned bool
+}
+
+func (w *wantedMirror) cureUnresolved() string {
+	if w.planned {
+		return curePlanned
+	}
+	return cureUnresolved
 }
 
 // operatorVerbs has the verb for each state of the Kubernetes operator.
@@ -139,6 +148,10 @@ func (p *planner) nameFor(item *reader.Item, named map[string]bool) string {
 }
 
 func (p *planner) readLink(d *definitions, item *reader.Item) {
+	if item.Context().Planned && isPartlyRead(item) {
+		p.terraformPlanHasHole = true
+	}
+
 	switch {
 	case item.ValidateOnly:
 		return
@@ -149,7 +162,7 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 		if len(p.options.Links) > 0 { // it may be a link that is not selected
 			severity = validate.SeverityWarning
 		}
-		p.add(codeWhichLink, severity, "", "", "a definition in "+item.File+" is not compared: a part of it was not read, and the rest does not name its link", cureUnread)
+		p.add(codeWhichLink, severity, "", "", "a definition in "+item.File+" is not compared: a part of it was not read, and the rest does not name its link", cureFor(item, cureUnread))
 		return
 	case item.Name == "":
 		d.unnamed = true
@@ -159,7 +172,7 @@ func (p *planner) readLink(d *definitions, item *reader.Item) {
 	case isExpression(item.Name):
 		d.unnamed = true
 		d.unnamedIsPartlyRead = d.unnamedIsPartlyRead || isPartlyRead(item)
-		p.add(codeUnresolved, validate.SeverityWarning, "", "", "the name of a link in "+item.File+" is an expression, so it is not compared", cureUnresolved)
+		p.add(codeUnresolved, validate.SeverityWarning, "", "", "the name of a link in "+item.File+" is an expression, so it is not compared", cureFor(item, cureUnresolved))
 		return
 	}
 
@@ -181,6 +194,16 @@ const cureUnresolved = "Fill in the values; for Terraform, pass the output of te
 const cureUnread = "Run linkctl check to see which part. " + cureFinished
 
 const cureFinished = "Pass the finished definition: a rendered template, a complete config file, or the output of terraform show -json for a plan."
+
+const curePlanned = "Pass the .tf files instead: Terraform's plan does not show that value. If it comes from another resource, apply that one first."
+
+// cureFor returns a hint that asks for Terraform's plan, or another one if the definition is from that plan.
+func cureFor(item *reader.Item, askForPlan string) string {
+	if item.Context().Planned {
+		return curePlanned
+	}
+	return askForPlan
+}
 
 // isPartlyRead reports whether a definition has configs that were not read. They may override any config that was read.
 func isPartlyRead(item *reader.Item) bool {
@@ -291,6 +314,7 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 			last = &wantedMirror{cluster: cluster, link: o.Link, topic: cmp.Or(r.MirrorTopicName, r.SourceTopicName), request: &r, optional: o.Context().Optional}
 			last.changedBy = o.Context().ChangedBy
 			last.statusIgnored = o.Context().StatusIgnored
+			last.planned = o.Context().Planned
 			d.mirrors = append(d.mirrors, last)
 		case o.Status != "":
 			for _, t := range o.Names() {
@@ -301,6 +325,7 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 				last.optional = o.Context().Optional
 				last.changedBy = o.Context().ChangedBy
 				last.statusIgnored = o.Context().StatusIgnored
+				last.planned = o.Context().Planned
 				last.status = o.Status
 				last.verb, _ = o.Name.Verb()
 			}
@@ -326,7 +351,7 @@ func (p *planner) planDefinitions(all *definitions) {
 			blocked[item.Name] = !exists
 			p.reportChanged(item.Name, "", "the link", item.Context().ChangedBy)
 		case exists && p.partlyRead[item.Name]:
-			p.add(codeUnresolved, validate.SeverityError, item.Name, "", "no config is compared or set: a part of the definition was not read, and may override the rest", cureUnread)
+			p.add(codeUnresolved, validate.SeverityError, item.Name, "", "no config is compared or set: a part of the definition was not read, and may override the rest", cureFor(item, cureUnread))
 		case !p.partlyRead[item.Name] && p.mayBeOverridden(item, all.updates):
 			p.partlyRead[item.Name] = true
 			blocked[item.Name] = !exists
@@ -409,9 +434,9 @@ func (p *planner) planMirrors(wanted []*wantedMirror, prefixes map[string]string
 		changed := slices.IndexFunc(byTopic[topic], func(other *wantedMirror) bool { return other.changedBy != "" })
 		switch {
 		case eachMember.MatchString(w.topic + " " + w.request.SourceTopicName):
-			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topics of a for_each are not compared, so some may be missing or differ", cureUnresolved)
+			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topics of a for_each are not compared, so some may be missing or differ", w.cureUnresolved())
 		case w.topic == "" || w.link == "" || isExpression(w.topic) || isExpression(w.link) || isExpression(w.request.SourceTopicName):
-			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: a name in its definition is missing or an expression", cureUnresolved)
+			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: a name in its definition is missing or an expression", w.cureUnresolved())
 		case !p.selects(w.link, w.topic) && !p.selects(w.link, spelled):
 		case w.optional:
 			p.add(codeUnresolved, validate.SeverityWarning, w.link, w.topic, "the mirror topic is not compared: "+mayNotExist, cureUnresolved)
@@ -456,7 +481,7 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 			p.add(codeNotCompared, validate.SeverityInfo, m.link, m.topic, "the status stays as it is: "+isIgnored, "")
 		}
 	case w.verb == "" && w.status != "" && w.status != string(link.MirrorActive):
-		p.add(codeUnresolved, validate.SeverityWarning, m.link, m.topic, "the mirror topic is not compared: its wanted status is unknown or an expression", cureUnresolved)
+		p.add(codeUnresolved, validate.SeverityWarning, m.link, m.topic, "the mirror topic is not compared: its wanted status is unknown or an expression", w.cureUnresolved())
 	case fsm.Goal(stored) == m.goal:
 		if stored != link.MirrorActive { // ACTIVE is not checked: the definition may set no status at all
 			p.checkLater(m)

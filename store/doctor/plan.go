@@ -139,6 +139,8 @@ type planner struct {
 	creationWaitsFor map[string]string
 	// partlyRead has the links whose wanted configs were not all read. No mirror topic of such a link is created either.
 	partlyRead map[string]bool
+	// terraformPlanHasHole is set if the definition of such a link is from a plan of Terraform.
+	terraformPlanHasHole bool
 	// recognizable has the selected topics of each link whose id no listing has. A script recognizes the right cluster
 	// by them. It is nil until it is needed.
 	recognizable map[string]*listedTopics

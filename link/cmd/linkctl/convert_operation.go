@@ -35,6 +35,8 @@ func (c *converter) addOperations(all, chosen []*lint.Definition) {
 		halves := halvesFor(o, byName[o.Link])
 		switch {
 		case len(chosen) < len(all) && len(halves) > 0 && !slices.Contains(halves, file):
+		case o.Name == "" && o.Status != "":
+			c.note(file, o.Start, "the status of a mirror topic is not written: it is unknown or an expression")
 		case o.CreateMirror == nil:
 			c.note(file, o.Start, "the operation "+string(o.Name)+" is not written")
 		case len(halves) != 1:
