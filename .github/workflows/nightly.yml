@@ -36,6 +36,19 @@ jobs:
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends pgbouncer
       - run: bash .ci/run -deep="$JOB"
 
+  newest-go:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          check-latest: true
+      - run: go test ./link ./validate ./fsm ./store
+
   vulnerabilities:
     runs-on: ubuntu-latest
     timeout-minutes: 30

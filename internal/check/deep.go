@@ -119,10 +119,7 @@ func (g *gate) deepSteps() []step {
 				"internal/e2e", nil, "-run=^TestFailbacksDoNoHarm$", "./oncall", "-failbacks=500")},
 		}
 	case "postgres":
-		return []step{{"deep-postgres", "pgstore with a standby that is promoted, PgBouncer, a slow server and a released process; needs the packages postgresql and pgbouncer", g.commandStep(command{
-			dir: "store/pgstore", env: []string{"CLUSTERLINK_REQUIRE_POSTGRES=1"},
-			args: []string{"go", "test", "-count=1", "-v", "-timeout=" + deepTimeout.String(), "-run=^TestDeployment", ".", "-pgstore.deployments", "-pgstore.topics=10000"},
-		})}}
+		return g.postgresSteps()
 	case "released":
 		return g.releasedSteps()
 	case "differential":
@@ -136,6 +133,7 @@ func (g *gate) deepSteps() []step {
 func (g *gate) nightlySteps() []step {
 	return slices.Concat(g.nightlyRaceSteps(), g.fullSteps(), []step{
 		{"cross", "the core builds for macOS, Windows and WebAssembly", g.cross},
+		{"jsonv2", "package link passes its tests under GOEXPERIMENT=jsonv2", g.longIn("", []string{"GOEXPERIMENT=jsonv2"}, "-vet=off", "-short", "./link")},
 		{"install/checkout", "go get and go install from this repository as it is", g.installCheckout},
 		{"install/release", "the same from a tagged release of its files", g.installRelease},
 		{"archive", "a release's binaries for this platform, in an empty folder", g.runArchive},

@@ -60,3 +60,31 @@ func TestDeepKafkaA(t *testing.T) {
 		t.Errorf("the log of the test is not shown, or its variables were not set:\n%s", out)
 	}
 }
+
+func TestPostgresJobSetsItsVariableAndFailsForASkip(t *testing.T) {
+	testsize.NeedsFull(t)
+	if testing.Short() {
+		t.Skip("builds programs")
+	}
+
+	g, _ := repository(t)
+	write(t, g, map[string]string{"store/a/a_test.go": `package a
+
+import (
+	"os"
+	"testing"
+)
+
+func TestDeepPostgresA(t *testing.T) {
+	if os.Getenv("CLUSTERLINK_REQUIRE_POSTGRES") == "1" {
+		t.Skip()
+	}
+}
+`})
+
+	steps := g.postgresSteps()
+	if len(steps) != 2 || steps[1].name != "postgres/store/a" {
+		t.Fatalf("steps %v, want that of pgstore and postgres/store/a", steps)
+	}
+	wantResult(t, steps[1].run(t.Context()), failed, "TestDeepPostgresA was skipped")
+}
