@@ -108,7 +108,11 @@ func (t *Topic) obsoleteIn(p *Partition, now time.Time) func(Record) bool {
 }
 
 func (t *Topic) hasPolicy(policy string) bool {
-	return strings.Contains(cmp.Or(t.Configs["cleanup.policy"], "delete"), policy)
+	policies, isSet := t.Configs["cleanup.policy"]
+	if !isSet {
+		policies = "delete"
+	}
+	return strings.Contains(policies, policy)
 }
 
 // retention returns the limits of Expire, which has none by size.
