@@ -2,8 +2,8 @@ package main
 
 import (
 	"context"
+	"math"
 	"sync"
-	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -13,18 +13,17 @@ import (
 // broker has the topics of the cluster. With the methods of its Copier, it implements [host.Server].
 type broker struct {
 	*host.Copier
-	log  memlog.Log
-	acls sync.Map // has each validate.ACL as a key
+	log storage
 
 	links   *store.Cluster
 	network *network
 	tasks   *host.Tasks
 }
 
-func newBroker(password string) *broker {
-	b := &broker{}
+func newBroker(log storage, password string) *broker {
+	b := &broker{log: log}
 	b.network = newNetwork(b, password)
-	b.Copier = host.NewCopier(&b.log, b.connect)
+	b.Copier = host.NewCopier(log, b.connect)
 	b.tasks = b.newTasks()
 	return b
 }
@@ -35,18 +34,53 @@ func (b *broker) use(links *store.Cluster) {
 	b.Bind(links)
 }
 
-// produce appends records of a client to a topic, which it creates if it is missing.
-func (b *broker) produce(ctx context.Context, topic string, records ...string) error {
+// run does the work of the links, and applies retention, until ctx is done or the host fails.
+func (b *broker) run(ctx context.Context, h *host.Host) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var retention sync.WaitGroup
+	retention.Go(func() { b.applyRetention(ctx) })
+
+	err := h.Run(ctx, &host.Options{LinkTasks: b.network.offerConnection})
+	cancel()
+	retention.Wait()
+	return err
+}
+
+// create creates a topic for a client, or adds the partitions that it lacks. Then it sets the configs.
+func (b *broker) create(ctx context.Context, topic string, partitions int, configs map[string]*string) error {
 	return b.Write(ctx, topic, func() error {
-		if err := b.log.Grow(ctx, topic, 1, nil); err != nil {
+		if err := b.log.Grow(ctx, topic, partitions, nil); err != nil || len(configs) == 0 {
 			return err
 		}
-		return b.log.WithPartition(topic, 0, func(p *memlog.Partition) {
-			for _, record := range records {
-				p.Produce(nil, []byte(record), time.Now())
-			}
-		})
+		return b.log.AlterConfigs(ctx, topic, configs)
 	})
+}
+
+// produce appends a record of a client. For a mirror topic, the error matches [host.ErrReadOnly].
+func (b *broker) produce(ctx context.Context, topic string, partition int, key, value []byte) error {
+	return b.WriteShared(ctx, topic, func() error { return b.log.Produce(ctx, topic, partition, key, value) })
+}
+
+// consume returns all records of a partition.
+func (b *broker) consume(ctx context.Context, topic string, partition int) ([]memlog.Record, error) {
+	entries, err := b.log.Read(ctx, topic, partition, 0, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+
+	records := make([]memlog.Record, len(entries))
+	for i, e := range entries {
+		records[i], err = memlog.Decode(e)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return records, nil
+}
+
+// delete deletes a topic, and its mirror topic in the store.
+func (b *broker) delete(ctx context.Context, topic string) error {
+	return b.Delete(ctx, topic, func() error { return b.log.DeleteTopic(ctx, topic) })
 }
 
 // connect returns the records of the other cluster, for the Copier.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/rpc"
-	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -95,40 +94,41 @@ func (c Cluster) Peer(request []byte, answer *[]byte) (err error) {
 }
 
 // Topics answers the task that creates mirror topics.
-func (c Cluster) Topics(_ struct{}, answer *[]string) error {
-	*answer = c.broker.log.Names()
-	return nil
+func (c Cluster) Topics(_ struct{}, answer *[]string) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = c.broker.log.Topics(ctx)
+	return err
 }
 
 // Configs answers the task that copies the configs of topics.
 func (c Cluster) Configs(topics []string, answer *map[string]host.TopicConfigs) (err error) {
-	*answer, err = c.broker.topicConfigs(context.Background(), nil, topics)
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = c.broker.log.Configs(ctx, topics)
 	return err
 }
 
 // Groups lists the groups for the task that copies consumer offsets.
-func (c Cluster) Groups(_ struct{}, answer *[]string) error {
-	var groups []string
-	for _, o := range c.broker.log.Offsets(func(string) bool { return true }) {
-		groups = append(groups, o.Group)
-	}
-	slices.Sort(groups)
-	*answer = slices.Compact(groups)
-	return nil
+func (c Cluster) Groups(_ struct{}, answer *[]string) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = c.broker.log.Groups(ctx)
+	return err
 }
 
 // Offsets returns the offsets of the groups that the task has selected.
-func (c Cluster) Offsets(groups []string, answer *[]host.GroupOffset) error {
-	slices.Sort(groups)
-	*answer = c.broker.log.Offsets(func(group string) bool {
-		_, found := slices.BinarySearch(groups, group)
-		return found
-	})
-	return nil
+func (c Cluster) Offsets(groups []string, answer *[]host.GroupOffset) (err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = c.broker.log.GroupOffsets(ctx, groups)
+	return err
 }
 
 // ACLs answers the task that copies ACLs.
 func (c Cluster) ACLs(_ struct{}, answer *[]validate.ACL) (err error) {
-	*answer, err = c.broker.ACLs(context.Background(), nil)
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	*answer, err = c.broker.log.ACLs(ctx)
 	return err
 }

@@ -22,6 +22,7 @@ import (
 )
 
 // childEnv makes the test binary a cluster. With the value "translating", the other cluster may be of a released commit.
+// With "freezing", it stops itself just before Run.
 const childEnv = "TWOHOSTS_IS_CHILD"
 
 // programs can replace this build of the command, by cluster.
@@ -37,11 +38,14 @@ func TestMain(m *testing.M) {
 	case "translating":
 		b, err := newTranslatingBroker(os.Args[2])
 		if err == nil {
-			err = run(os.Args[1], b)
+			err = runInMemory(os.Args[1], b)
 		}
 		if err != nil {
 			log.Fatal(err)
 		}
+	case "freezing":
+		log.SetOutput(freezeBeforeRun{})
+		main()
 	default:
 		main()
 	}
@@ -155,10 +159,14 @@ func (t topic) mirror(source string) {
 	})
 }
 
+func (t topic) tryVerb(v link.Verb) error {
+	_, err := t.api("POST", "/"+t.link+"/mirrors:"+string(v), fmt.Sprintf(`{"mirror_topic_names":[%q]}`, t.name))
+	return err
+}
+
 func (t topic) verb(v link.Verb) {
 	t.Helper()
-	_, err := t.api("POST", "/"+t.link+"/mirrors:"+string(v), fmt.Sprintf(`{"mirror_topic_names":[%q]}`, t.name))
-	t.check(err)
+	t.check(t.tryVerb(v))
 }
 
 func (t topic) becomes(want link.MirrorStatus) {
@@ -182,14 +190,18 @@ func (t topic) produce(record string) {
 	t.check(t.tryProduce(record))
 }
 
+func (t topic) records() (records []string, _ error) {
+	text, err := t.send("GET", "/topics/"+t.name, "")
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &records)
+	}
+	return records, err
+}
+
 func (t topic) gets(want ...string) {
 	t.Helper()
 	t.eventually(func() error {
-		var got []string
-		text, err := t.send("GET", "/topics/"+t.name, "")
-		if err == nil {
-			err = json.Unmarshal([]byte(text), &got)
-		}
+		got, err := t.records()
 		if err == nil && !slices.Equal(got, want) {
 			err = fmt.Errorf("%s has %q, want %q", t.name, got, want)
 		}

@@ -244,15 +244,15 @@ func (n *network) open(ctx context.Context, address string, g greeting) (net.Con
 	return conn, nil
 }
 
-// listen accepts the connections of other clusters.
-func (n *network) listen(l net.Listener) error {
+// acceptAll passes each connection of another cluster to accept, until the listener fails or is closed.
+func acceptAll(l net.Listener, accept func(net.Conn) error) error {
 	for {
 		conn, err := l.Accept()
 		if err != nil {
 			return err
 		}
 		go func() {
-			if err := n.accept(conn); err != nil {
+			if err := accept(conn); err != nil {
 				slog.Warn("a connection is not accepted", "error", err)
 				conn.Close()
 			}

@@ -35,16 +35,22 @@ func (c checked) LinkConfigs() []string {
 	}
 }
 
-func (c checked) CreateTopic(ctx context.Context, topic string) error { return c.produce(ctx, topic) }
-
-func (c checked) Produce(ctx context.Context, topic, record string) error {
-	return c.produce(ctx, topic, record)
+func (c checked) CreateTopic(ctx context.Context, topic string) error {
+	return c.create(ctx, topic, 1, nil)
 }
 
-func (c checked) Records(_ context.Context, topic string) ([]string, error) {
-	values, err := c.log.Values(topic, 0)
-	if errors.Is(err, memlog.ErrNotFound) {
-		return nil, nil
+func (c checked) Produce(ctx context.Context, topic, record string) error {
+	return c.produce(ctx, topic, 0, nil, []byte(record))
+}
+
+func (c checked) Records(ctx context.Context, topic string) ([]string, error) {
+	return c.values(ctx, topic, 0)
+}
+
+func (c checked) values(ctx context.Context, topic string, partition int) (values []string, _ error) {
+	entries, err := c.Entries(ctx, topic, partition)
+	for _, e := range entries {
+		values = append(values, e.Record)
 	}
 	return values, err
 }
@@ -53,14 +59,13 @@ func (c checked) DeleteRecords(ctx context.Context, topic string, partition int,
 	return c.Write(ctx, topic, func() error { return c.log.Trim(ctx, topic, partition, before) })
 }
 
-func (c checked) Entries(_ context.Context, topic string, partition int) (entries []hosttest.Entry, _ error) {
-	err := c.log.WithPartition(topic, partition, func(p *memlog.Partition) {
-		for _, r := range p.Records {
-			entries = append(entries, hosttest.Entry{Offset: r.Offset, Record: string(r.Value)})
-		}
-	})
+func (c checked) Entries(ctx context.Context, topic string, partition int) (entries []hosttest.Entry, _ error) {
+	records, err := c.consume(ctx, topic, partition)
 	if errors.Is(err, memlog.ErrNotFound) {
 		return nil, nil
+	}
+	for _, r := range records {
+		entries = append(entries, hosttest.Entry{Offset: r.Offset, Key: string(r.Key), Record: string(r.Value), Tombstone: r.Value == nil})
 	}
 	return entries, err
 }
@@ -103,17 +108,18 @@ func (l *cutListener) setCut(cut bool) {
 	}
 }
 
-func openChecked(ctx context.Context, east, west *store.Cluster) (_, _ hosttest.Server, _ error) {
+// openChecked connects two brokers, each with its links and its storage.
+func openChecked(ctx context.Context, clusters [2]*store.Cluster, logs [2]storage) (_, _ checked, _ error) {
 	var servers [2]checked
-	for i, links := range []*store.Cluster{east, west} {
+	for i, links := range clusters {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
-			return nil, nil, err
+			return checked{}, checked{}, err
 		}
 
-		b, own := newBroker(planePassword), &cutListener{Listener: listener}
+		b, own := newBroker(logs[i], planePassword), &cutListener{Listener: listener}
 		b.use(links)
-		go b.network.listen(own)
+		go acceptAll(own, b.network.accept)
 		context.AfterFunc(ctx, func() {
 			own.Close()
 			own.setCut(true)
@@ -127,5 +133,8 @@ func openChecked(ctx context.Context, east, west *store.Cluster) (_, _ hosttest.
 
 func TestDataPlane(t *testing.T) {
 	t.Parallel()
-	hosttest.Run(t, openChecked, &hosttest.Options{Host: true, Quiet: 150 * time.Millisecond})
+	open := func(ctx context.Context, east, west *store.Cluster) (_, _ hosttest.Server, _ error) {
+		return openChecked(ctx, [2]*store.Cluster{east, west}, [2]storage{&memoryStorage{}, &memoryStorage{}})
+	}
+	hosttest.Run(t, open, &hosttest.Options{Host: true, Quiet: 150 * time.Millisecond})
 }

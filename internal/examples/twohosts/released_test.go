@@ -22,10 +22,11 @@ import (
 
 // newTranslatingBroker returns a broker that also makes and answers calls of Fetch.
 func newTranslatingBroker(password string) (*broker, error) {
-	b := newBroker(password)
+	memory := &memoryStorage{}
+	b := newBroker(memory, password)
 	b.tasks = &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}} // a released process answers no call of a task
 	var onlyFetches atomic.Bool
-	b.Copier = host.NewCopier(valueLog{&b.log}, func(_ context.Context, l *store.Link) (host.Source, error) {
+	b.Copier = host.NewCopier(valueLog{&memory.Log}, func(_ context.Context, l *store.Link) (host.Source, error) {
 		return fetchingRemote{remote{b.network, l}, &onlyFetches}, nil
 	})
 
@@ -53,7 +54,7 @@ func (c FetchedCluster) Fetch(from Position, segment *Segment) error {
 	if info, err := c.broker.log.Describe(context.Background(), from.Topic); err != nil || !info.Exists {
 		return err
 	}
-	return c.broker.log.WithTopic(from.Topic, func(t *memlog.Topic) {
+	return c.broker.log.(*memoryStorage).WithTopic(from.Topic, func(t *memlog.Topic) {
 		p := t.Partitions[0]
 		segment.Topic = store.TopicInfo{Exists: true, ID: t.ID, Partitions: 1, StartOffsets: []int64{p.Start}, EndOffsets: []int64{p.End}}
 		for _, r := range p.Records[min(from.Offset, p.End):] {
