@@ -64,22 +64,29 @@ func TestTheRulesOfTheManualNameExportedSeries(t *testing.T) {
 // When a link becomes UNAVAILABLE, its failures get another value of the label "what". An alert for each value would be
 // resolved then, and wait anew. TestTheLogOfAnHourOfTrouble of package host shows that their sum has no gap.
 func TestFailingWorkIsOneAlertWhateverFails(t *testing.T) {
+	r := ruleOfFailingWork(t)
+	if want := "sum by (job) (clusterlink_run_failures) > 0"; r.Expr != want {
+		t.Errorf("the expression is %q, want %q", r.Expr, want)
+	}
+	for _, label := range []string{"what", "instance"} {
+		if summary := r.Annotations["summary"]; strings.Contains(summary, "$labels."+label) {
+			t.Errorf("the summary %q needs a label that the sum lacks", summary)
+		}
+	}
+}
+
+func ruleOfFailingWork(t *testing.T) rule {
 	rules := rulesOfManual(t)
 	i := slices.IndexFunc(rules, func(r rule) bool { return r.Alert == "ClusterLinkWorkFails" })
 	if i < 0 {
 		t.Fatal("the manual lacks the rule")
 	}
-
-	if want := "sum without (what) (clusterlink_run_failures) > 0"; rules[i].Expr != want {
-		t.Errorf("the expression is %q, want %q", rules[i].Expr, want)
-	}
-	if summary := rules[i].Annotations["summary"]; strings.Contains(summary, "$labels.what") {
-		t.Errorf("the summary %q needs a label that the sum lacks", summary)
-	}
+	return rules[i]
 }
 
 type rule struct {
 	Alert, Expr, For string
+	KeepFiringFor    string `json:"keep_firing_for"`
 	Annotations      map[string]string
 }
 
