@@ -125,6 +125,7 @@ func (c checkedOnPostgres) Compact(ctx context.Context, topic string) error {
 
 func TestDeepPostgresDataPlane(t *testing.T) {
 	postgres.SkipUnlessDeep(t)
+	t.Parallel()
 	server := postgres.NewForTest(t, "fsync=off", "max_connections=500")
 
 	open := func(ctx context.Context, eastLinks, westLinks *store.Cluster) (_, _ hosttest.Server, _ error) {
