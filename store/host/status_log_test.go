@@ -247,6 +247,9 @@ func (n *night) wantFirstAndLast(log, first, last string) {
 	if line := warningLine.FindString(log); !regexp.MustCompile(first).MatchString(line) {
 		n.t.Errorf("the first warning is %q, want %q in it", line, first)
 	}
+	if line := warningLine.FindString(log); strings.Count(line, "I/O error") > 1 {
+		n.t.Errorf("the first warning repeats its cause: %s", line)
+	}
 	const ofTasks = `(.*(a task is no longer IN_ERROR|about a topic succeeds again).*\n)*`
 	if !regexp.MustCompile(`level=INFO.*(` + last + `).*\n` + ofTasks + `$`).MatchString(log) {
 		n.t.Errorf("the log does not end with %q:\n%s", last, log)

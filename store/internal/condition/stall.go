@@ -2,8 +2,10 @@ package condition
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
@@ -188,11 +190,34 @@ func (all delays) alarm(now time.Time) (oldest Alarm) {
 			began = d.causeSince
 		}
 		if s.Kind >= logcheck.Stuck && now.Sub(began) >= stallAlarmAfter && (oldest.Err == nil || began.Before(oldest.Since)) {
-			oldest = Alarm{Since: began, Err: errors.Join(errors.New(s.Describe()), d.causeNow(now).Err)}
+			oldest = Alarm{Since: began, Err: stallError(s, d.causeNow(now).Err)}
 		}
 	}
 	return oldest
 }
+
+// stallError describes a stall in one line, and wraps its cause, which may be nil.
+func stallError(s logcheck.Stall, cause error) error {
+	switch {
+	case cause == nil:
+		return errors.New(s.Describe())
+	case s.Kind != logcheck.Failing: // the description names the quota
+		return &describedError{s.Describe(), cause}
+	case strings.Contains(cause.Error(), s.Cause.Text):
+		s.Cause = &logcheck.Reason{Text: cause.Error()}
+		return &describedError{s.Describe(), cause}
+	}
+	return fmt.Errorf("%s: %w", s.Describe(), cause)
+}
+
+// describedError has a text that already tells its cause.
+type describedError struct {
+	text  string
+	cause error
+}
+
+func (e *describedError) Error() string { return e.text }
+func (e *describedError) Unwrap() error { return e.cause }
 
 // obstacle is something that keeps a mirror topic from being up to date although its Fetch does not fail, such as a
 // stall, or a partition without a leader.
