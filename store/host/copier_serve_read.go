@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -44,17 +45,32 @@ type servedRead struct {
 	// isOpen is set for each span that is to be read, until the log has answered for it.
 	isOpen []bool
 	chunks []Chunk
+	// budget is the [readBudget], of which each worker gets an equal part.
+	budget int
 	// room is what is left of the request's MaxBytes after all entries that were read, also those that did not fit.
 	// hasEntries is set once a chunk has one.
 	room       int
 	hasEntries bool
 }
 
+// answersPerBudget is above 1 because many reads return less than they ask for.
+const answersPerBudget = 3
+
+// readBudget returns the bytes that the running reads of a request share. What exceeds the answer costs memory, and delays
+// the producers on the same disk. A request with a short wait has no budget: its partitions keep up, so most have little
+// to read, and an equal part would cut a busy one short.
+func readBudget(request *ReadRequest) int {
+	if request.MaxWait <= shortWait {
+		return math.MaxInt
+	}
+	return answersPerBudget * min(request.MaxBytes, math.MaxInt/answersPerBudget)
+}
+
 // readSpans returns the chunks for the spans of a request, until request.MaxBytes is used up. It omits the spans with
 // nothing new. If changed is not nil, it reads only the topics in it, because the others had nothing new before.
 // written may be nil, or has an element once a topic of the request has changed.
 func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed map[string]bool, written <-chan struct{}) []Chunk {
-	rd := &servedRead{spans: request.Spans, isOpen: make([]bool, len(request.Spans)), room: request.MaxBytes}
+	rd := &servedRead{spans: request.Spans, isOpen: make([]bool, len(request.Spans)), budget: readBudget(request), room: request.MaxBytes}
 	var firsts []int // the first of each series of spans with one topic
 	for i := range rd.spans {
 		topic := rd.spans[i].Topic
@@ -141,10 +157,11 @@ func (s ownSource) readTopic(ctx context.Context, rd *servedRead, first int) {
 	}
 }
 
+// roomLeft returns how many bytes the calling worker may read next.
 func (rd *servedRead) roomLeft() (room int, isFull bool) {
 	rd.mu.Lock()
 	defer rd.mu.Unlock()
-	return rd.room, rd.isFull && !rd.isOver
+	return min(rd.room, rd.budget/rd.workers), rd.isFull && !rd.isOver
 }
 
 // addOrKeep puts the reading for a span into the answer, or keeps it for the next request. r is nil if the span has nothing

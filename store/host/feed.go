@@ -32,7 +32,7 @@ type feed struct {
 	cursors      []*cursor
 	waitingBytes int
 	// spareBytes limits the read of each partition while the buffer of the link is full. It is 0 unless the log
-	// took the last chunks quickly.
+	// took the last chunks quickly, or the topic has been idle since.
 	spareBytes int
 	// arrivals counts the chunks that were read. confirmed is what that count was when the feed's duty requested the
 	// last description of the source that [Job.CheckSource] has accepted.
@@ -90,8 +90,12 @@ type cursor struct {
 	liveReads uint8
 	// hasKeptUp is set once the cursor has been at the end of its partition.
 	hasKeptUp bool
+	// wasSkipped is set if the source has not served the partition although it came first, and has not done so since.
+	wasSkipped bool
 	// maxBytes is an additional limit on the bytes of one read of this partition, or 0.
 	maxBytes int32
+	// recordBytes is the mean size of a record in the last chunk, or 0.
+	recordBytes int32
 
 	// queue is the [queue] whose requests read this partition. It is nil if the cursor has reached until, or was
 	// dropped.
@@ -100,6 +104,8 @@ type cursor struct {
 	// servedAt is when the partition got its last chunk. waitsSince is that, or when it was later found to be behind.
 	// turnAt is for [condition.Delay].
 	servedAt, waitsSince, turnAt moment
+	// suspectedAt is the time of the last [cursor.sendBack], or 0 if the partition has got a chunk since.
+	suspectedAt moment
 }
 
 // isIdle reports whether the partition may move from the live queue of its [brokerQueues] to the idle one, whose requests
@@ -181,7 +187,7 @@ func (f *feed) follow(source *SourceTopic, partitions []wanted, isUrgent bool, c
 		}
 
 		if c.next >= c.end {
-			c.waitsSince = now
+			c.waitsSince, c.suspectedAt = now, 0
 		}
 		if c.next >= source.readable(p) {
 			c.liveReads, c.hasKeptUp = maxShortReads, true
@@ -490,6 +496,7 @@ func (f *feed) sleep(wake func()) bool {
 	now := f.reader.now()
 	f.changed, f.wake = nil, wake
 	f.idle.since, f.idle.describedAt = now, now
+	f.spareBytes = max(f.spareBytes, leastBytes) // no append of an idle topic hangs
 	return true
 }
 

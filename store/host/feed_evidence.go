@@ -117,6 +117,14 @@ func (f *feed) noteAppended(served []arrival) {
 	}
 }
 
+// noteOvertaken notes that an answer had records for an earlier partition of its request, and none for this one. This one
+// then waits for its [cursor.rank] to fall, and is not stuck, unless the source has already skipped it.
+func (c *cursor) noteOvertaken(now moment) {
+	if !c.keepsUp() && !c.wasSkipped {
+		c.turnAt = now
+	}
+}
+
 // noteTurns follows an answer with records. earliest is the oldest earlier service among the partitions that it has
 // served. A partition comes nearer to its turn if another one is served for the first time since it began to wait. That
 // ends after one round, so a partition that the source skips is soon stuck.

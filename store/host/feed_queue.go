@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -19,6 +20,9 @@ const (
 	// idle queue while that leaves out a partition whose buffer is full. Partitions that are behind need the link's whole wait,
 	// because Kafka before 3.8 gives up a read of tiered storage after it.
 	shortWait = 100 * time.Millisecond
+	// leastBacklogWait is the least MaxWait of a request for a backlog, by which [readBudget] tells it from one for live
+	// partitions. It delays no record, because the source has some.
+	leastBacklogWait = shortWait + time.Millisecond
 	// maxShortReads is the number of reads in a row that make a partition a backlog if none reaches its end. One is too few,
 	// because a full answer cuts off whichever partition comes last.
 	maxShortReads = 2
@@ -67,7 +71,7 @@ func (b *brokerQueues) all(yield func(*queue) bool) {
 	}
 }
 
-// queue is a list of partitions of one broker that are read by the same request, in the order in which they are served.
+// queue is a list of partitions of one broker that are read by the same request. [sortByRank] orders those that are behind.
 // A goroutine repeats that request while the list is not empty. The mutex of the [linkReader] guards the fields, and
 // callers of the methods must hold it unless a comment says otherwise.
 type queue struct {
@@ -109,9 +113,9 @@ func (r *linkReader) place(c *cursor) {
 		c.moveTo(nil)
 	case c.feed.isUrgent:
 		c.moveTo(&b.urgent)
-	case c.next < c.end && c.liveReads == 0 && c.hasKeptUp:
+	case c.next < c.end && !c.keepsUp() && c.hasKeptUp:
 		c.moveTo(&b.fallenBehind)
-	case c.next < c.end && c.liveReads == 0:
+	case c.next < c.end && !c.keepsUp():
 		c.moveTo(&b.backlog)
 	case c.queue != &b.idle || !c.isIdle(r.now()):
 		c.moveTo(&b.live)
@@ -323,28 +327,19 @@ func (q *queue) nextRead() (_ *read, retryAt time.Time) {
 		next.MaxWait = limits.maxWait
 	}
 
-	var partitionBytes int
-	next.MaxBytes, partitionBytes = q.size.limits(limits, len(next.cursors))
-	if q == &q.broker.backlog || q == &q.broker.fallenBehind {
-		partitionBytes = max(partitionBytes, q.size.backlogBytes(limits, next.MaxBytes))
+	sizes := q.size.sizes(limits, len(next.cursors))
+	hasBacklog := slices.ContainsFunc(next.cursors, func(c *cursor) bool { return !c.keepsUp() })
+	if hasBacklog {
+		next.MaxWait = max(next.MaxWait, leastBacklogWait)
 	}
+	if hasBacklog && !q.isApart {
+		sortByRank(next.cursors, sizes.largeShare, q.reader.momentOf(now))
+	}
+
+	next.MaxBytes = sizes.answer
 	next.Spans = make([]Span, len(next.cursors))
 	for i, c := range next.cursors {
-		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: partitionBytes}
-		// A partition that keeps up needs little, but its next entry may be a large one. After a full answer it gets only its
-		// share. Otherwise partitions that overload the line would reach their ends in turn, and never count as a backlog.
-		if c.liveReads > 0 && !c.feed.isUrgent && !q.size.isCrowded {
-			next.Spans[i].MaxBytes = min(next.MaxBytes, limits.partitionBytes)
-		}
-		if c.maxBytes > 0 {
-			// A comparison takes its few records in one read if the line is fast. The source would take parts for a backlog, and
-			// read them one after the other.
-			share := max(partitionBytes, next.MaxBytes/comparedPerAnswer)
-			next.Spans[i].MaxBytes = min(int(c.maxBytes), share, limits.partitionBytes)
-		}
-		if q.reader.isFull() && !c.feed.isUrgent {
-			next.Spans[i].MaxBytes = min(max(c.feed.spareBytes, leastBytes), partitionBytes)
-		}
+		next.Spans[i] = Span{Topic: c.feed.topic, TopicID: c.feed.topicID, Partition: c.partition, Leader: c.leader, From: c.next, MaxBytes: q.readBytes(c, sizes)}
 	}
 	return next, time.Time{}
 }
@@ -386,6 +381,7 @@ func (q *queue) deliver(rd *read) {
 	isSuspect := q.size.adapt(rd, &r.limits, now)
 
 	var asked []*cursor
+	var firstUnserved *cursor
 	at, earliest := r.momentOf(now), moment(noEnd)
 	for i, c := range rd.cursors {
 		if c.queue == nil || c.next != rd.Spans[i].From { // the cursor was dropped, or another queue has read it meanwhile
@@ -398,6 +394,7 @@ func (q *queue) deliver(rd *read) {
 		if c.problem == nil {
 			c.feed.noteAnswer(at)
 		}
+		isOvertaken := earliest != noEnd
 		switch {
 		case c.problem != nil:
 			c.retryAt, c.wantsCheck = at+moment(r.limits.backoff), true
@@ -405,6 +402,11 @@ func (q *queue) deliver(rd *read) {
 			earliest = min(earliest, c.servedAt)
 			c.add(chunk, now)
 			c.queue.cursors.MoveToBack(c.element)
+		case isOvertaken:
+			c.noteOvertaken(at)
+		}
+		if !hasRecords && c.queue == q && firstUnserved == nil {
+			firstUnserved = c
 		}
 
 		if c.problem != nil || hasRecords || hadProblem {
@@ -425,10 +427,14 @@ func (q *queue) deliver(rd *read) {
 		q.noteTurns(earliest, at)
 	}
 
-	// A partition normally keeps its place in the queue until it gets records. After a slow or failed request, the
-	// first partition moves to the back, because the source serves it first, and it may be what blocks the others.
-	if first := q.cursors.Front(); first != nil && isSuspect {
-		q.cursors.MoveToBack(first)
+	// The source owes the first partition of a request an entry. A quota or a failure excuses it, unless that is suspect.
+	isExcused := !isSuspect && (rd.err != nil || rd.answer.Throttle > 0)
+	if first := rd.cursors[0]; first == firstUnserved && !isExcused {
+		first.wasSkipped = true
+	}
+	// The source serves the partitions in their order, so the first one without records may be what blocks the others.
+	if isSuspect && firstUnserved != nil && firstUnserved.queue == q {
+		firstUnserved.sendBack(at)
 	}
 	q.divide(asked)
 }
@@ -486,11 +492,13 @@ func (c *cursor) add(chunk *Chunk, now time.Time) {
 	f.reader.waitingBytes += size
 
 	c.waiting = append(c.waiting, arrival{Chunk: *chunk, cursor: c, from: c.next, number: f.arrivals, at: at})
+	c.recordBytes = int32(min(int64(size)/(chunk.Next-c.next), math.MaxInt32))
 	c.next, c.end = chunk.Next, max(c.end, chunk.End)
 	c.servedAt, c.waitsSince = at, at
+	c.wasSkipped, c.suspectedAt = false, 0
 	if c.next >= cmp.Or(chunk.End, c.end) {
 		c.liveReads, c.hasKeptUp = maxShortReads, true
-	} else if c.liveReads > 0 {
+	} else if c.keepsUp() {
 		c.liveReads--
 	}
 }

@@ -52,11 +52,21 @@ func (s *readSize) limits(config *readLimits, partitions int) (answerBytes, part
 	return s.inWholeEntries(answerBytes), s.inWholeEntries(min(share, answerBytes, config.partitionBytes))
 }
 
-// backlogBytes returns the least that a request asks from a partition that is behind: half an answer. A source may read
-// a backlog's partitions in turn. With a small share for each, the time of those reads could keep the backlog's rate
-// below that of its producers.
-func (s *readSize) backlogBytes(config *readLimits, answerBytes int) int {
-	return s.inWholeEntries(min(answerBytes/2+s.entryBytes/2, answerBytes, config.partitionBytes))
+// requestSizes are the limits of one request, in bytes.
+type requestSizes struct {
+	answer int
+	// smallShare lets all partitions be served within answersPerRound.
+	smallShare int
+	// largeShare is at least about half an answer. A source may read a backlog's partitions in turn. With a small share
+	// for each, the time of those reads could keep the backlog's rate below that of its producers.
+	largeShare int
+}
+
+// sizes returns the limits of a request for that many partitions.
+func (s *readSize) sizes(config *readLimits, partitions int) requestSizes {
+	answer, small := s.limits(config, partitions)
+	half := s.inWholeEntries(min(answer/2+s.entryBytes/2, answer, config.partitionBytes))
+	return requestSizes{answer: answer, smallShare: small, largeShare: max(small, half)}
 }
 
 // inWholeEntries rounds a size down to a multiple of entryBytes, so that an answer wastes less on an incomplete entry.
