@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 func (s ownSource) Read(ctx context.Context, request ReadRequest) (ReadAnswer, error) {
@@ -91,16 +92,28 @@ func (s ownSource) readSpans(ctx context.Context, request *ReadRequest, changed 
 		return last.Next >= last.End
 	}
 	s.visit(ctx, &rd.visit)
+	return append(rd.chunks, s.hangsOf(rd)...)
+}
 
+// hangsOf returns a chunk with a reason for each span that a finished pass has left open because a call hangs. A backlog
+// leaves thousands open, so a series of spans is skipped if no read of its topic is that old.
+func (s ownSource) hangsOf(rd *servedRead) (chunks []Chunk) {
+	var topic string
+	var mayHang bool
 	for i, isOpen := range rd.isOpen {
-		if !isOpen {
+		span := &rd.spans[i]
+		if isOpen && span.Topic != topic {
+			topic = span.Topic
+			mayHang = hasLasted(s.oldestCall(topic, forReads), condition.ServedHangAfter)
+		}
+		if !isOpen || !mayHang {
 			continue
 		}
-		if hang := s.hangOf(rd.spans[i].Topic, rd.spans[i].callKey()); hang.ErrorCode != "" {
-			rd.chunks = append(rd.chunks, Chunk{Span: i, Reason: hang})
+		if hang := s.hangOf(topic, span.callKey()); hang.ErrorCode != "" {
+			chunks = append(chunks, Chunk{Span: i, Reason: hang})
 		}
 	}
-	return rd.chunks
+	return chunks
 }
 
 // appendSeries appends the span with the index first, and the following ones of its topic.

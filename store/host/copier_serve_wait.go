@@ -26,9 +26,19 @@ type waitingReader struct {
 }
 
 func (w *waitingReaders) add(spans []Span) *waitingReader {
-	r := &waitingReader{asked: make(map[string]struct{}, len(spans)), changed: make(chan struct{}, 1), topics: map[string]bool{}}
+	beginsSeries := func(i int) bool { return i == 0 || spans[i].Topic != spans[i-1].Topic }
+	series := 0
 	for i := range spans {
-		r.asked[spans[i].Topic] = struct{}{}
+		if beginsSeries(i) {
+			series++
+		}
+	}
+
+	r := &waitingReader{asked: make(map[string]struct{}, series), changed: make(chan struct{}, 1), topics: map[string]bool{}}
+	for i := range spans {
+		if beginsSeries(i) {
+			r.asked[spans[i].Topic] = struct{}{}
+		}
 	}
 
 	w.mu.Lock()
