@@ -4,4 +4,5 @@
 //
 //	go test -v ./store/host/internal/day -run TestADrawnDay -day.cases=200   # part of -deep=progress
 //	go test ./store/host/internal/day -run TestAFixedDay -day.record         # rewrites testdata/figures.txt
+//	CLUSTERLINK_FULL_SIZE=1 go test ./store/host/internal/day -run TestTheGrid -day.seed=1
 package day

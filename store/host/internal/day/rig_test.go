@@ -110,6 +110,16 @@ func (d *day) start(t *testing.T) *day {
 	return d
 }
 
+// startBidirectional is start with a link whose mirror topics can be reversed.
+func (d *day) startBidirectional(t *testing.T) *day {
+	d.configs = append(d.configs, "link.mode", "BIDIRECTIONAL")
+	d.start(t)
+	back := link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", "west:9092")
+	_, err := d.east.host.Cluster().CreateLink(t.Context(), "dr", back, nil)
+	d.must(err)
+	return d
+}
+
 func (d *day) must(err error) {
 	d.t.Helper()
 	if err != nil {
