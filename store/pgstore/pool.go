@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // sharedPool is a caller's pool, with what all stores on it share.
@@ -54,7 +57,15 @@ func sharePool(main *pgxpool.Pool) (*sharedPool, error) {
 	return p, nil
 }
 
-func newSpare(config *pgxpool.Config) (*pgxpool.Pool, error) {
+func newSpare(config *pgxpool.Config) (_ *pgxpool.Pool, err error) {
+	// pgx panics for the config of a pool of New2. That API may still change, so this package uses none of its names.
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("%w: create the pool with pgxpool.New or NewWithConfig, not with New2: "+
+				"pgx can't make a spare connection from its config: %v", kv.ErrMisuse, reason)
+		}
+	}()
+
 	config.MinConns, config.MinIdleConns, config.MaxConns = 0, 0, 1
 	config.MaxConnIdleTime, config.HealthCheckPeriod = spareIdleTime, spareIdleTime
 	config.ConnConfig.ConnectTimeout = cmp.Or(config.ConnConfig.ConnectTimeout, spareConnectTimeout)
