@@ -137,7 +137,7 @@ func (s *Store) attempt(ctx context.Context, order poolOrder, patience time.Dura
 			s.pool.spare.Reset()
 		}
 		return silence, err
-	case errors.Is(err, errReplica), hasCode(err, readOnlyCode), closed && failureOf(err, true) == temporary:
+	case errors.Is(err, errReplica), hasCode(err, readOnlyCode), isSerializableOnReplica(err), closed && failureOf(err, true) == temporary:
 		s.pool.discard(conn)
 		return badConnection, err
 	}
@@ -146,6 +146,13 @@ func (s *Store) attempt(ctx context.Context, order poolOrder, patience time.Dura
 
 // readOnlyCode is the code of the error of a replica, or of a database that is read-only.
 const readOnlyCode = "25006"
+
+// isSerializableOnReplica reports whether a replica has rejected a query before it ran, because the default isolation
+// level is serializable. The code is that of any unsupported feature, and the message may be translated.
+func isSerializableOnReplica(err error) bool {
+	answer, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && answer.Code == "0A000" && answer.Routine == "GetSerializableTransactionSnapshot"
+}
 
 // temporaryCodes begin the codes of errors that may pass: of the connection, a replica that is not promoted yet, a
 // deadlock, too many connections, a lock that is not free, a server that stops or starts, and a head without its row,

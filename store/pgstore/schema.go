@@ -61,10 +61,10 @@ func (s *Store) createSchema(ctx context.Context, conn *pgx.Conn) error {
 		exists (select from pg_catalog.pg_tables where schemaname = $1::text and tablename = 'clusterlink_head')`,
 		s.schema).Scan(&isReplica, &hasSchema, &hasTables)
 	switch {
+	case isReplica, isSerializableOnReplica(err):
+		return errReplica
 	case err != nil:
 		return err
-	case isReplica:
-		return errReplica
 	case hasTables:
 		return nil
 	}

@@ -280,6 +280,43 @@ func TestSwitchover(t *testing.T) {
 	})
 }
 
+// A standby rejects a serializable query before the store's own check runs.
+func TestCallsLeaveAReplicaIfTheDefaultIsSerializable(t *testing.T) {
+	t.Parallel()
+	p := newPair(t)
+	patient := &pgstore.Options{Timeout: patience}
+	serializable := func(c *pgxpool.Config) { c.ConnConfig.RuntimeParams["default_transaction_isolation"] = "serializable" }
+	pool := newPool(t, p.name, serializable)
+	s := open(t, pool, "links", patient)
+	first := put(t, s, "key", "first")
+	put(t, s, "key", "second")
+	p.catchUp(t)
+
+	for name, call := range map[string]func() error{
+		"Get":   func() error { _, err := s.Get(t.Context(), "key"); return err },
+		"Scan":  func() error { _, err := s.Scan(t.Context(), kv.Range{Limit: 1}); return err },
+		"Watch": func() error { _, err := firstNews(t, s, "", first); return err },
+		"Commit": func() error {
+			_, err := s.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: "key", Delete: true}}})
+			return err
+		},
+		"Open": func() error { return open(t, pool, "links", patient).Close() },
+	} {
+		must(t, p.name.MoveTo(p.standby))
+		pool.Reset()
+		fill(t, pool)
+		must(t, p.name.MoveTo(p.primary))
+		if err := call(); err != nil {
+			t.Errorf("%s returns error %v", name, err)
+		}
+	}
+
+	_, err := pgstore.Open(t.Context(), newPool(t, p.standby, serializable), "links", patient)
+	if err == nil || !strings.Contains(err.Error(), "the server is a replica") {
+		t.Errorf("Open on the standby returns error %v, want that it is a replica", err)
+	}
+}
+
 // fill makes a pool open all its connections.
 func fill(t *testing.T, pool *pgxpool.Pool) {
 	for _, conn := range acquireAll(t, pool) {
