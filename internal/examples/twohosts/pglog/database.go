@@ -68,6 +68,11 @@ func newPool(ctx context.Context, config *pgxpool.Config) (*pgxpool.Pool, error)
 	conn.RuntimeParams["default_transaction_isolation"] = "read committed" // for the new snapshot in begin_change
 	conn.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsPrimary // a replica can show an old owner
 
+	// A plan that was made for a small table stays in use while the table grows, so it must use the indexes. The few
+	// scans that remain then look costly, and must not be compiled.
+	conn.RuntimeParams["enable_seqscan"] = "off"
+	conn.RuntimeParams["jit"] = "off"
+
 	// A canceled statement may take a moment to finish, because giving it up costs the connection.
 	conn.BuildContextWatcherHandler = func(c *pgconn.PgConn) ctxwatch.Handler {
 		return &pgconn.DeadlineContextWatcherHandler{Conn: c.Conn(), DeadlineDelay: 500 * time.Millisecond}

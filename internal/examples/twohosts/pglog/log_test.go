@@ -19,13 +19,14 @@ import (
 
 func TestLog(t *testing.T) {
 	runAll(t, map[string]func(*fixture){
-		"a replaced owner can do nothing":          testReplacedOwner,
-		"a change that waits for a takeover fails": testChangeBehindTakeover,
-		"a lease keeps standbys out":               testLease,
-		"one of many new processes wins":           testOneWins,
-		"an abandoned change is not applied later": testAbandonedChange,
-		"commits are synchronous":                  testSynchronousCommits,
-		"a read stops at its limit":                testReadLimit,
+		"a replaced owner can do nothing":           testReplacedOwner,
+		"a change that waits for a takeover fails":  testChangeBehindTakeover,
+		"a lease keeps standbys out":                testLease,
+		"one of many new processes wins":            testOneWins,
+		"an abandoned change is not applied later":  testAbandonedChange,
+		"commits are synchronous":                   testSynchronousCommits,
+		"a read stops at its limit":                 testReadLimit,
+		"a read of a table that has grown is cheap": testReadAfterGrowth,
 	})
 }
 
@@ -186,6 +187,30 @@ func testReadLimit(f *fixture) {
 		if !slices.Equal(got, c.want) {
 			f.Errorf("a read of %d bytes from %d returns the offsets %v, want %v", c.maxBytes, c.from, got, c.want)
 		}
+	}
+}
+
+// PostgreSQL keeps the plan that it has made for a small table until it analyzes that table again.
+func testReadAfterGrowth(f *fixture) {
+	conn := f.log.db.data // one call at a time, so the pool has one connection
+	scannedRows := func() (n int) {
+		f.check(errorOf(conn.Exec(f.ctx, `select pg_stat_force_next_flush()`)))
+		f.check(conn.QueryRow(f.ctx, `select seq_tup_read + idx_tup_fetch from pg_stat_user_tables where relname = 'records'`).Scan(&n))
+		return n
+	}
+	f.check(f.produce("one"))
+	f.check(errorOf(conn.Exec(f.ctx, `analyze pglog.records`)))
+	for range 10 {
+		f.has(f.log, "one")
+	}
+	for range 299 {
+		f.check(f.produce("more"))
+	}
+
+	before := scannedRows()
+	f.values(f.log)
+	if n := scannedRows() - before; n < 300 || n > 600 {
+		f.Errorf("a read of 300 records scans %d rows", n)
 	}
 }
 
