@@ -35,7 +35,7 @@ func (r *verbRequest) countTruncations(verbs []*topicVerb) {
 			}
 			if err != nil && v.ctx.Err() == nil {
 				r.c.warnOfRestore(v.ctx, "the count of a restore may be too high, because the other cluster has not said which records have expired",
-					v.topic, slog.Any("error", err))
+					v.topic, slog.String("link", r.link.Name), slog.Any("error", err))
 			}
 		}
 		v.result.Truncated = cuts.truncation(&r.link.Link)

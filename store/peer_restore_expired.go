@@ -86,6 +86,6 @@ func (c *Cluster) settleCuts(ctx context.Context, l *linkRecord, m *mirrorRecord
 	}
 
 	c.warnOfRestore(ctx, "restores empty the partitions that start later, because the other cluster has not said in time which records have expired",
-		m.Topic, slog.Any("error", err))
+		m.Topic, slog.String("link", l.Name), slog.Any("error", err))
 	return nil
 }

@@ -195,7 +195,8 @@ type SettlingLog interface {
 	Settled(ctx context.Context, topic string) (bool, error)
 }
 
-// TimedLog is a [Log] whose records have timestamps. Its [Copier.Source] lets a mirror topic begin at a time.
+// TimedLog is a [Log] whose records have timestamps. Its [Copier.Source] lets a mirror topic begin at a time. With
+// [store.TopicInfo].Retention, it also lets a restore on the other cluster keep a partition that lacks only expired records.
 type TimedLog interface {
 	Log
 

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
@@ -75,12 +76,17 @@ func (f *feed) offsetsSince(ctx context.Context, topicID string, since time.Time
 func explainSearch(err error) error {
 	const text = "the other cluster has not said which records have expired; " +
 		"after cluster.link.retry.timeout.ms, the restore empties the partitions that start later"
+	const secondLimit = "host.Options.Timeout must be twice as long as the search"
 
 	if stalled, ok := errors.AsType[*shared.StalledError](err); ok {
-		return Stalled(cmp.Or(stalled.Reason, link.TaskInternalError), fmt.Errorf("%s: %s", text, stalled.Text()))
+		cause := stalled.Text()
+		if condition.KindOf(cause) == condition.KindHang { // the other cluster knows only the link's limit
+			cause += "; " + secondLimit
+		}
+		return Stalled(cmp.Or(stalled.Reason, link.TaskInternalError), fmt.Errorf("%s: %s", text, cause))
 	}
 	if errors.Is(err, hostcall.ErrSearchSilent) {
-		return Stalled(link.TaskInternalError, fmt.Errorf("%s: %w", text, err))
+		return Stalled(link.TaskInternalError, fmt.Errorf("%s: %w; if it is only slow, raise %s; %s", text, err, describeTimeoutKey, secondLimit))
 	}
 	// The text of any other error is not meant for users.
 	return fmt.Errorf("%w: %w", Stalled(link.TaskInternalError, errors.New(text+"; the server's log has the cause")), err)

@@ -227,7 +227,9 @@ func TestARestoreEndsWithoutAnAnswerToItsSearch(t *testing.T) {
 	bothHangs(t, "OffsetsAt hangs", func(t *testing.T, isDeaf bool) {
 		east, west := failover.play(t, "t")
 		west.setHook(newHang(t, isDeaf).in("OffsetsAt"))
-		wantRestoreWithoutSearch(east, "Log.OffsetsAt")
+		if log := wantRestoreWithoutSearch(east, "host.Options.Timeout"); !strings.Contains(log, "Log.OffsetsAt") {
+			t.Errorf("the log does not name the call:\n%s", log)
+		}
 	})
 	bothHangs(t, "Describe hangs under a long timeout", func(t *testing.T, isDeaf bool) {
 		h := newHang(t, isDeaf)

@@ -229,7 +229,7 @@ func (l *Log) State(_ context.Context, name string) (state []byte, _ error) {
 	return state, err
 }
 
-// OffsetsAt lets the mirror topics of other clusters begin at a time.
+// OffsetsAt lets the mirror topics of other clusters begin at a time, and tells their restores which records have expired.
 func (l *Log) OffsetsAt(_ context.Context, name string, at time.Time) (offsets []int64, _ error) {
 	err := l.WithTopic(name, func(t *Topic) {
 		for _, p := range t.Partitions {
