@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Server is a whole cluster: the control plane, its brokers, and its way to the other cluster.
@@ -36,6 +37,9 @@ func newServer(id string, db Database, broker *Broker) *Server {
 // CreateTopic stores the row of an ordinary topic, and then creates its log (B6). After a crash between the two, the
 // client repeats its request, which then only creates the log.
 func (s *Server) CreateTopic(ctx context.Context, name string, partitions int) error {
+	if err := link.CheckTopic(name); err != nil { // the worker does not check names
+		return err
+	}
 	if partitions < 1 {
 		return fmt.Errorf("topic %q needs at least one partition", name)
 	}

@@ -65,3 +65,10 @@ func TestOldGapsAreNoLossInALaterBatch(t *testing.T) {
 		}
 	}
 }
+
+func TestATopicNeedsAValidName(t *testing.T) {
+	s := controlplane.NewServer("east", nil)
+	if err := s.CreateTopic(t.Context(), "a b", 1); err == nil || s.Broker.HasLog("a b") {
+		t.Errorf("the creation returns %v, want an error and no log", err)
+	}
+}

@@ -44,6 +44,9 @@ type SQL struct {
 //
 // The pool must lead to the primary server (D2), and its driver's errors need a method SQLState, as those of pgx have.
 // Call its SetMaxOpenConns and SetMaxIdleConns, because a [Loop] can make hundreds of calls at once.
+//
+// Keep the pool's default_transaction_isolation at READ COMMITTED. A stricter level is safe too, but calls about different
+// topics can then fail because of each other.
 func NewSQL(pool *sql.DB, hasLog func(topic string) bool) *SQL {
 	return &SQL{pool: pool, hasLog: hasLog}
 }
