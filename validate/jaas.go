@@ -98,7 +98,7 @@ const (
 // checkJAAS checks the JAAS value of entry i and reads it into the logins of h.
 func checkJAAS(r *report, h *half, i int, s *spec, v string) {
 	e := &h.req.Configs[i]
-	l, idle := &h.logins[s.side], h.idle(s.side, true)
+	l, idle := &h.logins[s.side], h.ignoresLogin(s.side)
 	l.OK = false
 	for _, name := range []string{e.Name, keyNames[kJAAS]} { // people copy local logins with the second
 		if rest, ok := afterKey(v, name); ok {

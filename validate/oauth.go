@@ -115,7 +115,7 @@ func checkTokenURL(r *report, h *half, e *link.Config, s *spec, v string) outcom
 	handler, hasHandler := h.req.Value(side.name(kLoginHandler))
 	rule := ruleTokenURL
 	switch {
-	case h.idle(s.side, true), mechanism != "" && !text.EqualFold(mechanism, oauth) && !text.Templated(mechanism):
+	case h.ignoresLogin(s.side), mechanism != "" && !text.EqualFold(mechanism, oauth) && !text.Templated(mechanism):
 		return 0
 	case handler == unsecuredHandler, !hasHandler && mechanism != "" && !h.mayBeElsewhere(side.name(kLoginHandler)):
 		return 0
