@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"strings"
@@ -139,12 +140,13 @@ var (
 	}
 )
 
-// stores has the keys of the two stores of a side. A store is a file with a type and a password, or a
-// PEM text.
-var stores = [...]struct{ kind, location, password, text keyID }{
-	{kKeystoreType, kKeystoreLocation, kKeystorePassword, kKeystoreKey},
-	{kTruststoreType, kTruststoreLocation, kTruststorePassword, kTruststoreCertificates},
-}
+// storeKeys are the keys of a store, which is a file with a type and a password, or a PEM text.
+type storeKeys struct{ storeType, location, password, text keyID }
+
+var (
+	keystoreKeys   = storeKeys{kKeystoreType, kKeystoreLocation, kKeystorePassword, kKeystoreKey}
+	truststoreKeys = storeKeys{kTruststoreType, kTruststoreLocation, kTruststorePassword, kTruststoreCertificates}
+)
 
 // checkTLS checks what Apache Kafka's DefaultSslEngineFactory needs, unless another class takes its place.
 func checkTLS(r *report, e connectionSide) {
@@ -152,7 +154,8 @@ func checkTLS(r *report, e connectionSide) {
 		return
 	}
 
-	checkStores(r, e)
+	checkKeystore(r, e)
+	checkTruststore(r, e)
 	checkEmptyStores(r, e)
 	checkVersions(r, e)
 	if own := &e.identities[e.side]; own.key != nil && pem.Mismatch(own.key, own.certificate) && !e.hasProblem(r, kKeystoreKey, kKeystoreChain) {
@@ -185,17 +188,17 @@ func checkEmptyStores(r *report, e connectionSide) {
 			add(ruleEmptyStore, id)
 		}
 	}
-	for _, st := range stores {
-		file := e.key(st.location)
-		if isEmpty(st.kind) && file.set {
-			add(ruleEmptyStore, st.kind)
+	for _, store := range [...]storeKeys{keystoreKeys, truststoreKeys} {
+		file := e.key(store.location)
+		if isEmpty(store.storeType) && file.set {
+			add(ruleEmptyStore, store.storeType)
 		}
 		switch {
-		case !isEmpty(st.password):
-		case e.key(st.kind).value == "PEM", e.key(st.text).set, !file.set && file.likelyEntry != embedded:
-			add(ruleEmptyStore, st.password)
+		case !isEmpty(store.password):
+		case e.key(store.storeType).value == "PEM", e.key(store.text).set, !file.set && file.likelyEntry != embedded:
+			add(ruleEmptyStore, store.password)
 		default:
-			add(ruleEmptyValue, st.password) // few files have the empty password
+			add(ruleEmptyValue, store.password) // few files have the empty password
 		}
 	}
 
@@ -208,56 +211,175 @@ func checkEmptyStores(r *report, e connectionSide) {
 	}
 }
 
-// checkStores checks the combinations of store settings that are not empty (X29), and reports the first
-// problem of each store.
-func checkStores(r *report, e connectionSide) {
-	for i, st := range stores {
-		private := i == 0
-		kind := e.key(st.kind).value
-		if kind == "" && (!e.key(st.kind).given || e.key(st.text).set) {
-			kind = "JKS"
-		} else if text.Templated(kind) {
-			kind = ""
-		}
-		inText, file, password := e.key(st.text).set, e.key(st.location).set, e.key(st.password).set
-		chain, keyPassword := e.key(kKeystoreChain).set, e.key(kKeyPassword).set
-		is := typeOfFile(e.key(st.location).value)
-		if file && (kind != "PEM" || !inText && !password) {
-			checkFileName(r, e, st.location, st.kind, st.password, kind)
-		}
-		switch {
-		case private && inText && !e.key(kKeystoreChain).given:
-			e.addMissing(r, ruleKeyWithoutChain, kKeystoreChain, e.valueOf(kKeystoreKey), e.name(kKeystoreKey)+" is set, but "+e.name(kKeystoreChain)+" is missing")
-		case private && !e.key(kKeystoreKey).given && chain:
-			e.addMissing(r, ruleKeyWithoutChain, kKeystoreKey, e.valueOf(kKeystoreChain), e.name(kKeystoreChain)+" is set, but "+e.name(kKeystoreKey)+" is missing")
-		case inText && kind != "PEM" && kind != "":
-			r.add(rulePEMType, e.valueOf(st.text), e.name(st.text)+" needs "+e.name(st.kind)+"=PEM, which is "+show(kind))
-		case inText && file:
-			r.add(ruleStoreTwice, e.valueOf(st.location), e.name(st.location)+" and "+e.name(st.text)+" can't be combined")
-		case private && inText && strings.Contains(e.key(kKeystoreKey).value, "ENCRYPTED PRIVATE KEY") && !e.key(kKeyPassword).given:
-			e.addMissing(r, rulePEMKeyPassword, kKeyPassword, e.valueOf(kKeystoreKey), e.name(kKeystoreKey)+" is an encrypted key, but "+e.name(kKeyPassword)+" is missing")
-		case private && inText && keyPassword && pem.PlainKey(e.key(kKeystoreKey).value):
-			r.add(rulePEMKeyPlain, e.valueOf(kKeyPassword), e.name(kKeyPassword)+" is set, but the key in "+e.name(kKeystoreKey)+" is not encrypted")
-		case password && (inText || file && kind == "PEM"):
-			hint := "Remove it."
-			if !inText && is != "" && is != "PEM" {
-				hint = "Set " + e.name(st.kind) + "=" + is + "."
-			} else if private {
-				hint = "Remove it, or rename it to " + e.name(kKeyPassword) + " if it belongs to the key."
-			}
-			r.add(rulePEMPassword, e.valueOf(st.password), e.name(st.password)+" can't be set for PEM", hint)
-		case inText:
-		case !file && (e.key(st.text).given || e.key(st.location).given): // checkEmptyStores reports it
-		case password && !file:
-			e.addMissing(r, rulePasswordAlone, st.location, e.valueOf(st.password), e.name(st.password)+" is set, but "+e.name(st.location)+" is missing")
-		case private && file && kind != "PEM" && kind != "" && !e.key(st.password).given:
-			e.addMissing(r, ruleStoreNoPassword, st.password, e.valueOf(st.location), e.name(st.location)+" is set, but "+e.name(st.password)+" is missing")
-		case file && kind != "PEM" && kind != "" && (is == "PKCS12" || is == "" && text.EqualFold(kind, "PKCS12")) && !e.key(st.password).given:
-			e.addMissing(r, ruleTrustNoPassword, st.password, e.valueOf(st.location), e.name(st.location)+" is a PKCS12 file, but "+e.name(st.password)+" is missing")
-		case kind == "PEM" && !file && e.key(st.text).likelyEntry == 0:
-			r.add(rulePEMNothing, e.valueOf(st.kind), e.name(st.kind)+" is PEM, but neither "+e.name(st.text)+" nor a file is set")
-		}
+// tlsStore is what a request says about the keystore or the truststore of one side.
+type tlsStore struct {
+	connectionSide
+	storeKeys
+
+	// An empty config is neither present nor missing here: [checkEmptyStores] reports it.
+	hasText, hasFile, hasPassword   bool
+	lacksTextAndFile, lacksPassword bool
+	// A binary type is any other than PEM, such as JKS. Both are false if the type is unknown.
+	hasPEMType, hasBinaryType bool
+}
+
+func readStore(e connectionSide, keys storeKeys) tlsStore {
+	s := tlsStore{
+		connectionSide:   e,
+		storeKeys:        keys,
+		hasText:          e.key(keys.text).set,
+		hasFile:          e.key(keys.location).set,
+		hasPassword:      e.key(keys.password).set,
+		lacksTextAndFile: !e.key(keys.text).given && !e.key(keys.location).given,
+		lacksPassword:    !e.key(keys.password).given,
 	}
+
+	storeType := s.effectiveType()
+	s.hasPEMType = storeType == "PEM"
+	s.hasBinaryType = storeType != "PEM" && storeType != ""
+	return s
+}
+
+// effectiveType returns the type that is set, or the default. It is empty if the type is unknown.
+func (s *tlsStore) effectiveType() string {
+	switch storeType := s.key(s.storeType); {
+	case text.Templated(storeType.value):
+		return ""
+	case storeType.set:
+		return storeType.value
+	case storeType.given && !s.hasText:
+		return "" // checkEmptyStores reports the empty type of a file
+	}
+	return "JKS"
+}
+
+// typeByFileName returns the type that the name of the store's file suggests, empty if there is none.
+func (s *tlsStore) typeByFileName() string { return typeOfFile(s.key(s.location).value) }
+
+// isPEM reports whether the store is PEM text, or a file that Kafka reads as PEM.
+func (s *tlsStore) isPEM() bool { return s.hasText || s.hasFile && s.hasPEMType }
+
+func (s *tlsStore) isBinaryFile() bool { return s.hasFile && s.hasBinaryType }
+
+// isPKCS12File trusts the name of the file more than the type, because Java also reads PKCS12 under the type JKS.
+func (s *tlsStore) isPKCS12File() bool {
+	return s.isBinaryFile() && text.EqualFold(cmp.Or(s.typeByFileName(), s.effectiveType()), "PKCS12")
+}
+
+// checkKeystore checks the name of the keystore's file, and reports the first wrong combination of its configs (X29).
+func checkKeystore(r *report, e connectionSide) {
+	s := readStore(e, keystoreKeys)
+	key, chain, keyPassword := e.key(kKeystoreKey), e.key(kKeystoreChain), e.key(kKeyPassword)
+
+	s.checkFileName(r)
+	switch {
+	case key.set && !chain.given:
+		s.addSetWithout(r, ruleKeyWithoutChain, kKeystoreKey, kKeystoreChain)
+	case chain.set && !key.given:
+		s.addSetWithout(r, ruleKeyWithoutChain, kKeystoreChain, kKeystoreKey)
+	case s.hasText && s.hasBinaryType:
+		s.addTextNeedsPEMType(r)
+	case s.hasText && s.hasFile:
+		s.addTextAndFile(r)
+	case !keyPassword.given && isEncryptedKey(key.value):
+		s.addMissing(r, rulePEMKeyPassword, kKeyPassword, s.valueOf(kKeystoreKey),
+			s.name(kKeystoreKey)+" is an encrypted key, but "+s.name(kKeyPassword)+" is missing")
+	case keyPassword.set && key.set && pem.PlainKey(key.value):
+		r.add(rulePEMKeyPlain, s.valueOf(kKeyPassword),
+			s.name(kKeyPassword)+" is set, but the key in "+s.name(kKeystoreKey)+" is not encrypted")
+	case s.hasPassword && s.isPEM():
+		s.addPasswordForPEM(r, "Remove it, or rename it to "+s.name(kKeyPassword)+" if it belongs to the key.")
+	case s.lacksPassword && s.isBinaryFile():
+		s.addSetWithout(r, ruleStoreNoPassword, s.location, s.password)
+	case s.lacksTextAndFile:
+		s.checkMissingStore(r)
+	}
+}
+
+func isEncryptedKey(v string) bool { return strings.Contains(v, "ENCRYPTED PRIVATE KEY") }
+
+// checkTruststore is [checkKeystore] for the truststore, which has no key, and needs a password only as a PKCS12 file.
+func checkTruststore(r *report, e connectionSide) {
+	s := readStore(e, truststoreKeys)
+
+	s.checkFileName(r)
+	switch {
+	case s.hasText && s.hasBinaryType:
+		s.addTextNeedsPEMType(r)
+	case s.hasText && s.hasFile:
+		s.addTextAndFile(r)
+	case s.hasPassword && s.isPEM():
+		s.addPasswordForPEM(r, "Remove it.")
+	case s.lacksPassword && s.isPKCS12File():
+		s.addMissing(r, ruleTrustNoPassword, s.password, s.valueOf(s.location),
+			s.name(s.location)+" is a PKCS12 file, but "+s.name(s.password)+" is missing")
+	case s.lacksTextAndFile:
+		s.checkMissingStore(r)
+	}
+}
+
+// checkMissingStore reports the password or the type of a store that has neither text nor file.
+func (s *tlsStore) checkMissingStore(r *report) {
+	switch {
+	case s.hasPassword:
+		s.addSetWithout(r, rulePasswordAlone, s.password, s.location)
+	case s.hasPEMType && !s.key(s.text).mayBeMisplaced():
+		r.add(rulePEMNothing, s.valueOf(s.storeType),
+			s.name(s.storeType)+" is PEM, but neither "+s.name(s.text)+" nor a file is set")
+	}
+}
+
+// checkFileName reports a file whose name contradicts the type of its store.
+func (s *tlsStore) checkFileName(r *report) {
+	if !s.fileNameContradictsType() || s.key(s.storeType).mayBeMisplaced() {
+		return
+	}
+	if s.hasPEMType && (s.hasText || s.hasPassword) {
+		return // that combination is an error, and one problem is enough
+	}
+
+	hint := "Set " + s.name(s.storeType) + "=" + s.typeByFileName()
+	if s.hasPassword { // PEM has none
+		hint += ", and remove " + s.name(s.password)
+	}
+	extension := strings.ToLower(path.Ext(s.key(s.location).value))
+	r.add(ruleStoreIsPEM, s.valueOf(s.location),
+		s.name(s.location)+" ends with "+extension+", but "+s.name(s.storeType)+" is "+s.effectiveType(),
+		hint+".")
+}
+
+// fileNameContradictsType reports whether the file is named like a PEM file although the type is binary, or the other
+// way round. The files of other security providers may have any name.
+func (s *tlsStore) fileNameContradictsType() bool {
+	switch s.typeByFileName() {
+	case "":
+		return false
+	case "PEM":
+		return s.hasBinaryType && !containsFold(otherStores, s.effectiveType())
+	}
+	return s.hasPEMType
+}
+
+// addSetWithout reports a key that is set without another one that it needs.
+func (s *tlsStore) addSetWithout(r *report, rule *Rule, set, missing keyID) {
+	s.addMissing(r, rule, missing, s.valueOf(set), s.name(set)+" is set, but "+s.name(missing)+" is missing")
+}
+
+func (s *tlsStore) addTextNeedsPEMType(r *report) {
+	r.add(rulePEMType, s.valueOf(s.text),
+		s.name(s.text)+" needs "+s.name(s.storeType)+"=PEM, which is "+show(s.effectiveType()))
+}
+
+func (s *tlsStore) addTextAndFile(r *report) {
+	r.add(ruleStoreTwice, s.valueOf(s.location), s.name(s.location)+" and "+s.name(s.text)+" can't be combined")
+}
+
+// addPasswordForPEM reports the password with the hint, unless the name of the file suggests that the type is wrong.
+func (s *tlsStore) addPasswordForPEM(r *report, hint string) {
+	if s.fileNameContradictsType() {
+		hint = "Set " + s.name(s.storeType) + "=" + s.typeByFileName() + "."
+	}
+	r.add(rulePEMPassword, s.valueOf(s.password), s.name(s.password)+" can't be set for PEM", hint)
 }
 
 // typeOfFile returns the store type that files with such a name usually have, empty if that is unknown.
@@ -274,21 +396,6 @@ func typeOfFile(name string) string {
 		return "PKCS12"
 	}
 	return ""
-}
-
-// checkFileName reports a store whose file name ends like that of a PEM file, but whose type is not
-// PEM, or the other way round.
-func checkFileName(r *report, e connectionSide, location, typeKey, password keyID, kind string) {
-	file := e.key(location).value
-	is := typeOfFile(file)
-	if is == "" || kind == "" || (is == "PEM") == (kind == "PEM") || e.key(typeKey).likelyEntry != 0 || otherStore(specOf[keyNames[typeKey]], kind) {
-		return
-	}
-	hint := "Set " + e.name(typeKey) + "=" + is + "."
-	if is == "PEM" && e.key(password).set {
-		hint = "Set " + e.name(typeKey) + "=PEM, and remove " + e.name(password) + "."
-	}
-	r.add(ruleStoreIsPEM, e.valueOf(location), e.name(location)+" ends with "+strings.ToLower(path.Ext(file))+", but "+e.name(typeKey)+" is "+kind, hint)
 }
 
 // checkStorePath checks the path of a store, which brokers open.
