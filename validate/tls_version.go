@@ -63,31 +63,68 @@ func hasForeignSuite(list string) bool {
 	return slices.ContainsFunc([]string{"KRB5", "CCM", "CAMELLIA", "ARIA"}, func(part string) bool { return strings.Contains(list, part) })
 }
 
-// checkVersions reports protocols and cipher suites that leave no version of TLS.
-func checkVersions(r *report, e connectionSide) {
-	protocol, enabled, ciphers := e.key(kTLSProtocol), e.key(kTLSEnabled), e.key(kCiphers)
-	if !enabled.set && !ciphers.set || e.hasProblem(r, kTLSEnabled, kCiphers) || text.Templated(enabled.value) || text.Templated(ciphers.value) {
-		return
+// tlsVersions says which of the versions that Java enables a client offers.
+type tlsVersions struct{ has12, has13 bool }
+
+// offeredVersions reads ssl.enabled.protocols.
+func offeredVersions(enabled *keyState) tlsVersions {
+	if !enabled.set {
+		return tlsVersions{has12: true, has13: true}
 	}
 
-	offers12, offers13 := !enabled.set, !enabled.set
+	var offered tlsVersions
 	for version := range text.Items(enabled.value, true) {
-		offers12, offers13 = offers12 || version == tls12, offers13 || version == tls13
-	}
-	switch {
-	case !offers12 && !offers13:
-		r.add(ruleNoTLSVersion, e.valueOf(kTLSEnabled), e.name(kTLSEnabled)+" has only versions that Java disables by default", "Use TLSv1.2,TLSv1.3.")
-	case hasForeignSuite(ciphers.value) && e.req.Lookup(e.prefixed("ssl.provider")) == nil:
-		r.add(ruleNoTLSVersion, e.valueOf(kCiphers), e.name(kCiphers)+" has a suite that OpenJDK lacks, so it rejects the whole list", "Remove the suites with CCM, CAMELLIA, ARIA or KRB5.")
-	case ciphers.set:
-		for suite := range text.Items(ciphers.value, true) {
-			if version := versionOfSuite(suite); version == tls12 && offers12 || version == tls13 && offers13 {
-				return
-			}
+		switch version {
+		case tls12:
+			offered.has12 = true
+		case tls13:
+			offered.has13 = true
 		}
-		r.add(ruleNoTLSVersion, e.valueOf(kCiphers), e.name(kCiphers)+" has no suite that Java enables for the versions in "+e.name(kTLSEnabled),
+	}
+	return offered
+}
+
+// fitAnySuite reports whether a cipher suite of a list works with one of the versions.
+func (v tlsVersions) fitAnySuite(list string) bool {
+	for suite := range text.Items(list, true) {
+		if version := versionOfSuite(suite); version == tls12 && v.has12 || version == tls13 && v.has13 {
+			return true
+		}
+	}
+	return false
+}
+
+// checkVersions reports protocols and cipher suites that leave no version of TLS.
+func checkVersions(r *report, e connectionSide) {
+	enabled, ciphers := e.key(kTLSEnabled), e.key(kCiphers)
+	if !enabled.set && !ciphers.set {
+		return // the defaults fit together
+	}
+	if e.hasProblem(r, kTLSEnabled, kCiphers) || text.Templated(enabled.value) || text.Templated(ciphers.value) {
+		return // the intended values are unknown
+	}
+
+	offered := offeredVersions(enabled)
+	usesDefaultProvider := e.req.Lookup(e.prefixed("ssl.provider")) == nil
+	usesDefaultSuites := !ciphers.set && !ciphers.mayBeMisplaced()
+	protocolIs12 := text.EqualFold(e.key(kTLSProtocol).value, tls12)
+
+	switch {
+	case !offered.has12 && !offered.has13:
+		r.add(ruleNoTLSVersion, e.valueOf(kTLSEnabled),
+			e.name(kTLSEnabled)+" has only versions that Java disables by default",
+			"Use TLSv1.2,TLSv1.3.")
+	case usesDefaultProvider && hasForeignSuite(ciphers.value):
+		r.add(ruleNoTLSVersion, e.valueOf(kCiphers),
+			e.name(kCiphers)+" has a suite that OpenJDK lacks, so it rejects the whole list",
+			"Remove the suites with CCM, CAMELLIA, ARIA or KRB5.")
+	case ciphers.set && !offered.fitAnySuite(ciphers.value):
+		r.add(ruleNoTLSVersion, e.valueOf(kCiphers),
+			e.name(kCiphers)+" has no suite that Java enables for the versions in "+e.name(kTLSEnabled),
 			"Add TLS_AES_256_GCM_SHA384 for TLSv1.3, and TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384 for TLSv1.2.")
-	case !offers12 && text.EqualFold(protocol.value, tls12) && ciphers.likelyEntry == 0:
-		r.add(ruleNoTLSVersion, e.valueOf(kTLSProtocol), e.name(kTLSProtocol)+" is TLSv1.2, but "+e.name(kTLSEnabled)+" lacks that version", "Set "+e.name(kTLSProtocol)+"=TLSv1.3.")
+	case usesDefaultSuites && protocolIs12 && !offered.has12:
+		r.add(ruleNoTLSVersion, e.valueOf(kTLSProtocol),
+			e.name(kTLSProtocol)+" is TLSv1.2, but "+e.name(kTLSEnabled)+" lacks that version",
+			"Set "+e.name(kTLSProtocol)+"=TLSv1.3.")
 	}
 }
