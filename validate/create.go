@@ -268,7 +268,7 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 		checkJAAS(r, h, i, s, v)
 		return 0
 	case pemCertificate, pemKey:
-		h.storeIdentity(s, checkPEM(r, e, s, v, h.ignoresStores(s.side)))
+		checkPEM(r, h, e, s, v)
 		return 0
 	case bootstrapList:
 		return h.readAddresses(r, e, v)

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -100,76 +101,151 @@ var (
 // notText removes the mark of omitted text, and a remark of openssl that looks like a placeholder.
 var notText = strings.NewReplacer("...", "", "<No Attributes>", "")
 
-// checkPEM checks PEM text, which Kafka reads only if the connection uses TLS. It returns the data of the
-// first block, nil if that is unknown.
-func checkPEM(r *report, e *link.Config, s *spec, v string, idle bool) []byte {
+// pemText is the value of a config for a private key or for certificates, as Kafka reads it.
+type pemText struct {
+	value string
+	// isKey and isChain say what the config is for. Both are false for the certificates of a truststore.
+	isKey, isChain bool
+	// label is the word in the markers of such blocks, and noun their name in messages.
+	label, noun string
+	// hasBegin means that the value has a usual BEGIN marker, and abridged that "..." replaced a part of such a text.
+	hasBegin, abridged bool
+
+	// blocks has the data of at least one block if fault is [pem.Sound], and else is nil.
+	blocks [][]byte
+	fault  pem.Fault
+}
+
+func readPEM(s *spec, v string) pemText {
+	p := pemText{
+		value:    v,
+		isKey:    s.grammar == pemKey,
+		isChain:  s.id == kKeystoreChain,
+		label:    pem.Certificate,
+		noun:     "certificate",
+		hasBegin: strings.Contains(v, "BEGIN "),
+	}
+	if p.isKey {
+		p.label, p.noun = pem.PrivateKey, "private key"
+	}
+	if p.hasBegin {
+		p.abridged = strings.Contains(v, "...")
+		p.value = notText.Replace(v)
+	}
+
+	p.blocks, p.fault = pem.Read(p.value, p.label)
+	return p
+}
+
+func (p *pemText) hasLostLine() bool {
+	return !p.abridged && slices.ContainsFunc(p.blocks, pem.Incomplete)
+}
+
+// hasIgnoredBlock reports whether more blocks begin than Kafka has found, although the text is complete.
+func (p *pemText) hasIgnoredBlock() bool {
+	return !p.abridged && strings.Count(p.value, "-BEGIN "+p.label) > len(p.blocks) && !text.Templated(p.value)
+}
+
+func (p *pemText) hasWrongKindOfBlock() bool {
+	return !strings.Contains(p.value, p.label) || p.fault == pem.Request
+}
+
+func (p *pemText) hasEscapedLineBreaks() bool {
+	return strings.Contains(p.value, `\n`) || strings.Contains(p.value, `\r`)
+}
+
+func (p *pemText) markersHint() string {
+	return "Use -----BEGIN " + p.label + "----- and -----END " + p.label + "-----, each on a line of its own."
+}
+
+// checkPEM checks PEM text, which Kafka reads only if the connection uses TLS. It stores the client's key or
+// certificate in h.
+func checkPEM(r *report, h *half, e *link.Config, s *spec, v string) {
+	h.storeIdentity(s, nil) // an earlier entry may have the same key
+
 	v = withoutKey(r, e, v)
-	if v == "" || idle || text.IsStandIn(v) && !text.IsNullWord(v) {
-		return nil
+	isPlaceholder := text.IsStandIn(v) && !text.IsNullWord(v)
+	if v == "" || isPlaceholder || h.ignoresStores(s.side) {
+		return
 	}
-	what, kind := "certificate", pem.Certificate
-	if s.grammar == pemKey {
-		what, kind = "private key", pem.PrivateKey
+
+	p := readPEM(s, v)
+	readable := p.fault == pem.Sound
+	if readable && p.hasBegin {
+		h.storeIdentity(s, p.blocks[0])
 	}
-	if !strings.Contains(v, "BEGIN ") {
-		if _, fault := pem.Read(v, kind); fault != pem.Sound { // other whitespace after BEGIN is valid
-			checkNoPEM(r, e, v, what)
-		}
-		return nil
-	}
-	abridged := strings.Contains(v, "...")
-	v = notText.Replace(v)
-	blocks, fault := pem.Read(v, kind)
-	if fault != pem.Sound && text.Templated(v) {
-		return nil
-	}
-	add := func(rule *Rule, message, hint string) { r.add(rule, valueOf(e), e.Name+" "+message, hint) }
-	markers := "Use -----BEGIN " + kind + "----- and -----END " + kind + "-----, each on a line of its own."
+
 	switch {
-	case s.grammar == pemKey && pem.OtherKey(v):
-		add(rulePEMKeyFormat, "contains a private key that is not in PKCS#8 form", rulePEMKeyFormat.Cure)
-	case fault == pem.Several:
-		add(rulePEMWrongBlock, "contains more than one private key", "Remove all keys except that of the certificate.")
-	case fault == pem.Sound && s.grammar == pemKey && pem.ForeignKey(blocks[0]):
-		add(rulePEMKeyFormat, "contains a private key that is neither an RSA, a DSA nor an EC key", "Use an RSA or EC key, and a certificate for it.")
-	case fault == pem.Sound && s.grammar == pemKey && pem.UsesPBES2(blocks[0]):
-		add(rulePEMEncryption, "contains a key that is encrypted with PBES2, which Java 17 and older can't read", rulePEMEncryption.Cure)
-	case fault == pem.Sound && !abridged && slices.ContainsFunc(blocks, pem.Incomplete):
-		add(rulePEMLostLine, "contains a "+what+" that is too short", rulePEMLostLine.Cure)
-	case fault == pem.Sound && s.id == kKeystoreChain && !pem.Linked(blocks):
-		add(rulePEMOrder, "contains a certificate that is not followed by that of its issuer", rulePEMOrder.Cure)
-	case fault == pem.Sound && pem.JoinedMarker(v):
-		add(rulePEMMarker, "has no line break or space after a marker, so Kafka ignores that block", rulePEMJoined.Cure)
-	case fault == pem.Sound && !abridged && strings.Count(v, "-BEGIN "+kind) > len(blocks) && !text.Templated(v):
-		add(rulePEMMarker, "has a "+what+" that Kafka ignores, because it shares its line with the next one or is damaged", "Copy each block whole, and put a line break after it.")
-	case fault == pem.Sound && !pem.EvenDashes(v):
-		add(rulePEMMarker, "has a marker without five hyphens on each side", markers)
-	case fault == pem.Sound:
-	case !strings.Contains(v, kind), fault == pem.Request:
-		add(rulePEMWrongBlock, "contains a block that is not a "+what, "Replace it with the "+what+".")
-	case strings.Contains(v, `\n`) || strings.Contains(v, `\r`):
-		add(rulePEMEscaped, `contains \n as two characters instead of line breaks`, rulePEMEscaped.Cure)
-	case fault == pem.Empty:
-		add(rulePEMCut, "has nothing between its markers", rulePEMCut.Cure)
-	case fault == pem.Damaged:
-		add(rulePEMDamaged, "contains text that can't be decoded", rulePEMDamaged.Cure)
-	case pem.JoinedMarker(v):
-		hint := text.Disguise(v) // the reason why the lines are joined
-		if hint == "" {
-			hint = rulePEMJoined.Cure
-		}
-		add(rulePEMJoined, "has no line break or space after a marker, so Kafka finds no "+what, hint)
-	case !strings.Contains(v, "END "):
-		add(rulePEMCut, "has a BEGIN marker but no END: the text is cut off", rulePEMCut.Cure)
-	case pem.EvenDashes(v):
-		add(rulePEMDamaged, "contains characters that PEM text can't have", rulePEMDamaged.Cure)
+	case !p.hasBegin && readable:
+		// Other whitespace after BEGIN is valid.
+	case !p.hasBegin:
+		checkNoPEM(r, e, v, p.noun)
+	case !readable && text.Templated(p.value):
+		// The text may be readable once it is filled in.
+	case p.isKey && pem.OtherKey(p.value):
+		r.add(rulePEMKeyFormat, valueOf(e), e.Name+" contains a private key that is not in PKCS#8 form")
+	case readable:
+		checkReadablePEM(r, e, &p)
 	default:
-		add(rulePEMNoMarkers, "has markers that Kafka doesn't recognize", markers)
+		addUnreadablePEM(r, e, &p)
 	}
-	if len(blocks) == 0 {
-		return nil
+}
+
+// checkReadablePEM reports the first problem of a text in which Kafka finds its blocks.
+func checkReadablePEM(r *report, e *link.Config, p *pemText) {
+	switch at := valueOf(e); {
+	case p.isKey && pem.ForeignKey(p.blocks[0]):
+		r.add(rulePEMKeyFormat, at,
+			e.Name+" contains a private key that is neither an RSA, a DSA nor an EC key",
+			"Use an RSA or EC key, and a certificate for it.")
+	case p.isKey && pem.UsesPBES2(p.blocks[0]):
+		r.add(rulePEMEncryption, at,
+			e.Name+" contains a key that is encrypted with PBES2, which Java 17 and older can't read")
+	case p.hasLostLine():
+		r.add(rulePEMLostLine, at, e.Name+" contains a "+p.noun+" that is too short")
+	case p.isChain && !pem.Linked(p.blocks):
+		r.add(rulePEMOrder, at, e.Name+" contains a certificate that is not followed by that of its issuer")
+	case pem.JoinedMarker(p.value):
+		r.add(rulePEMMarker, at,
+			e.Name+" has no line break or space after a marker, so Kafka ignores that block",
+			rulePEMJoined.Cure)
+	case p.hasIgnoredBlock():
+		r.add(rulePEMMarker, at,
+			e.Name+" has a "+p.noun+" that Kafka ignores, because it shares its line with the next one or is damaged",
+			"Copy each block whole, and put a line break after it.")
+	case !pem.EvenDashes(p.value):
+		r.add(rulePEMMarker, at, e.Name+" has a marker without five hyphens on each side", p.markersHint())
 	}
-	return blocks[0]
+}
+
+// addUnreadablePEM reports the most likely reason why Kafka can't read a text.
+func addUnreadablePEM(r *report, e *link.Config, p *pemText) {
+	switch at := valueOf(e); {
+	case p.fault == pem.Several:
+		r.add(rulePEMWrongBlock, at,
+			e.Name+" contains more than one private key",
+			"Remove all keys except that of the certificate.")
+	case p.hasWrongKindOfBlock():
+		r.add(rulePEMWrongBlock, at,
+			e.Name+" contains a block that is not a "+p.noun,
+			"Replace it with the "+p.noun+".")
+	case p.hasEscapedLineBreaks():
+		r.add(rulePEMEscaped, at, e.Name+` contains \n as two characters instead of line breaks`)
+	case p.fault == pem.Empty:
+		r.add(rulePEMCut, at, e.Name+" has nothing between its markers")
+	case p.fault == pem.Damaged:
+		r.add(rulePEMDamaged, at, e.Name+" contains text that can't be decoded")
+	case pem.JoinedMarker(p.value):
+		r.add(rulePEMJoined, at,
+			e.Name+" has no line break or space after a marker, so Kafka finds no "+p.noun,
+			cmp.Or(text.Disguise(p.value), rulePEMJoined.Cure)) // the first says why the lines are joined
+	case !strings.Contains(p.value, "END "):
+		r.add(rulePEMCut, at, e.Name+" has a BEGIN marker but no END: the text is cut off")
+	case pem.EvenDashes(p.value): // the markers are right, so the text between them is not
+		r.add(rulePEMDamaged, at, e.Name+" contains characters that PEM text can't have")
+	default:
+		r.add(rulePEMNoMarkers, at, e.Name+" has markers that Kafka doesn't recognize", p.markersHint())
+	}
 }
 
 // checkNoPEM reports a value that can't be PEM text: a path, or base64 without markers. Other short
