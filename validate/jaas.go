@@ -97,66 +97,112 @@ const (
 
 // checkJAAS checks the JAAS value of entry i and reads it into the logins of h.
 func checkJAAS(r *report, h *half, i int, s *spec, v string) {
-	e := &h.req.Configs[i]
-	l, idle := &h.logins[s.side], h.ignoresLogin(s.side)
-	l.OK = false
-	for _, name := range []string{e.Name, keyNames[kJAAS]} { // people copy local logins with the second
-		if rest, ok := afterKey(v, name); ok {
-			// A template is not sent as it is. The API's own examples have such values.
-			rule, template := ruleJAASMalformed, text.Templated(rest)
-			if idle || template {
-				rule = ruleRepeatsKey
-			}
-			r.add(rule, valueOf(e), "the value of "+e.Name+" begins with the key "+name, "Remove "+name+"= from the value.")
-			v, idle = rest, idle || !template // one error is enough
-			break
+	e, login := &h.req.Configs[i], &h.logins[s.side]
+	login.OK = false
+
+	// Kafka can reject only a login that it parses, and one reason for that is enough.
+	reportsRejection := !h.ignoresLogin(s.side)
+	if key, rest, found := cutLoginKey(v, e.Name); found {
+		rule := ruleRepeatsKey
+		// A template is not sent as it is. The API's own examples have such values.
+		if reportsRejection && !text.Templated(rest) {
+			rule = ruleJAASMalformed
+			reportsRejection = false
 		}
+		r.add(rule, valueOf(e),
+			"the value of "+e.Name+" begins with the key "+key,
+			"Remove "+key+"= from the value.")
+		v = rest
 	}
-	switch {
-	case v == "":
-		// Without a protocol, the default is PLAINTEXT, which needs no login.
-		if !idle && (h.partial || h.spelled[s.side] != "") {
+
+	if v == "" {
+		mayHaveProtocol := h.partial || h.spelled[s.side] != "" // the default, PLAINTEXT, needs no login
+		if reportsRejection && mayHaveProtocol {
 			r.add(ruleJAASEmpty, valueOf(e), e.Name+" is empty: it names no login module")
 		}
 		return
-	case text.QuotedWhole(v):
+	}
+	if text.QuotedWhole(v) {
 		addQuoted(r, e)
 		return
 	}
-	fault, key := jaas.Parse(v, l)
-	failed := text.IsFailedTemplate(v)
-	if fault != jaas.Fine && !failed {
-		whole := (text.IsStandIn(v) && jaas.ModuleOf[v] == "") || text.Wholly(v)
-		if whole && r.mayReplace(v) {
-			return
+
+	switch syntax := parseLogin(r, v, login); {
+	case syntax.unknown:
+	case syntax.fault != jaas.Fine:
+		if reportsRejection {
+			addMalformedLogin(r, h, i, v, syntax)
 		}
-		if filled, changed := fillIn(v); changed && !whole {
-			fault, key = jaas.Parse(filled, l)
-			inQuotes := text.Quoted(v) && strings.HasSuffix(v[:len(v)-1], ";") // which turns the quotes of the options inside out
-			if fault != jaas.Fine && bareFiller(filled) && !inQuotes {
-				return
-			}
-		}
-	}
-	switch {
-	case fault == jaas.Fine && l.Module == jndiModule && !idle:
+	case reportsRejection && login.Module == jndiModule:
 		r.add(ruleJAASJndi, valueOf(e), e.Name+" names JndiLoginModule, which Kafka rejects")
-	case fault == jaas.Fine && l.Module == ldapModule && !idle:
+	case reportsRejection && login.Module == ldapModule:
 		r.add(ruleJAASLdap, valueOf(e), e.Name+" names LdapLoginModule, which newer releases of Kafka reject")
-	case fault == jaas.Fine && failed:
+	case text.IsFailedTemplate(v):
 		oddCharacters(r, e, v)
-	case fault == jaas.Fine:
-		checkOptions(r, e, l)
-	case idle:
-	case fault == jaas.TwoEntries:
-		r.add(ruleJAASTwo, valueOf(e), e.Name+" has more than one login module, but must have exactly one")
 	default:
-		hint := jaasHint(v, fault)
-		if next := i + 1; fault == jaas.NoSemicolon && next < len(h.req.Configs) && slices.Contains(loginOptions, h.req.Configs[next].Name) {
-			hint = "End every line except the last with a backslash: the value continues on the next line."
-		}
-		r.add(ruleJAASMalformed, valueOf(e), e.Name+" can't be parsed: "+faultText(fault, key), hint)
+		checkOptions(r, e, login)
 	}
+}
+
+// cutLoginKey splits a JAAS value that begins with its own key. The key of the remote side counts on the local side
+// too, because people copy logins together with it.
+func cutLoginKey(v, ownKey string) (key, rest string, found bool) {
+	for _, key := range [...]string{ownKey, keyNames[kJAAS]} {
+		if rest, ok := afterKey(v, key); ok {
+			return key, rest, true
+		}
+	}
+	return "", v, false
+}
+
+// loginSyntax is the verdict of the parser on a JAAS value.
+type loginSyntax struct {
+	fault jaas.Fault
+	// option is the option that has the fault, if any.
+	option string
+	// unknown means that a placeholder may stand for the missing part, so the fault proves nothing.
+	unknown bool
+}
+
+// parseLogin reads a JAAS value into login, if necessary with its placeholders filled in. It reports no problem.
+func parseLogin(r *report, v string, login *jaas.Login) (syntax loginSyntax) {
+	syntax.fault, syntax.option = jaas.Parse(v, login)
+	if syntax.fault == jaas.Fine || text.IsFailedTemplate(v) {
+		return syntax
+	}
+
+	if standsForLogin(v) {
+		syntax.unknown = r.mayReplace(v)
+	} else if filled, changed := fillIn(v); changed {
+		syntax.fault, syntax.option = jaas.Parse(filled, login)
+		syntax.unknown = syntax.fault != jaas.Fine && bareFiller(filled) && !isQuotedLogin(v)
+	}
+	return syntax
+}
+
+// standsForLogin reports whether the whole value is a placeholder. A mechanism, such as PLAIN, only looks like one.
+func standsForLogin(v string) bool {
+	isMechanism := jaas.ModuleOf[v] != ""
+	return text.IsStandIn(v) && !isMechanism || text.Wholly(v)
+}
+
+// isQuotedLogin reports whether a whole login is in quotes, which turns the quotes of its options inside out.
+func isQuotedLogin(v string) bool { return text.Quoted(v) && strings.HasSuffix(v[:len(v)-1], ";") }
+
+// addMalformedLogin reports why Kafka can't parse v, the value of entry i.
+func addMalformedLogin(r *report, h *half, i int, v string, syntax loginSyntax) {
+	e, following := &h.req.Configs[i], h.req.Configs[i+1:]
+	if syntax.fault == jaas.TwoEntries {
+		r.add(ruleJAASTwo, valueOf(e), e.Name+" has more than one login module, but must have exactly one")
+		return
+	}
+
+	hint := jaasHint(v, syntax.fault)
+	nextEntryIsOption := len(following) > 0 && slices.Contains(loginOptions, following[0].Name)
+	if syntax.fault == jaas.NoSemicolon && nextEntryIsOption {
+		hint = "End every line except the last with a backslash: the value continues on the next line."
+	}
+	r.add(ruleJAASMalformed, valueOf(e), e.Name+" can't be parsed: "+faultText(syntax.fault, syntax.option), hint)
 }
 
 func faultText(fault jaas.Fault, key string) string {
@@ -259,41 +305,71 @@ func bareFiller(v string) bool {
 	return false
 }
 
-// checkOptions checks the options of a login.
-func checkOptions(r *report, e *link.Config, l *jaas.Login) {
-	var bare, escaped string
-	for i := range l.Count {
-		switch o := l.Option(i); {
-		case o.Bare && text.Curly(o.Value):
-			r.add(ruleCurly, valueOf(e), "in "+e.Name+", the value of "+optionText(o.Key)+" is in typographic quotes, which are read as part of it", `Replace them with plain quotes (").`)
+// checkOptions checks the options of a login. A mistake of copying in one of them is the only problem that it reports.
+func checkOptions(r *report, e *link.Config, login *jaas.Login) {
+	var lastUnquoted, lastWithBackslash string
+	for i := range login.Count {
+		switch o := login.Option(i); {
+		case hasTypographicQuotes(o):
+			r.add(ruleCurly, valueOf(e),
+				optionValueText(e, o.Key)+" is in typographic quotes, which are read as part of it",
+				`Replace them with plain quotes (").`)
 			return
-		case o.Bare && (isCredential(o.Key) || text.Templated(o.Value) || strings.Contains(o.Value, filler)):
-			bare = o.Key
-		case !o.Bare && !o.Plain && badEscape(o.Value):
-			escaped = o.Key
-		case checkOption(r, e, o):
-			return
+		case needsQuotes(o):
+			lastUnquoted = o.Key
+		case losesBackslash(o):
+			lastWithBackslash = o.Key
+		default:
+			if reported := checkOption(r, e, o); reported {
+				return
+			}
 		}
 	}
-	if bare != "" {
-		r.add(ruleJAASUnquoted, valueOf(e), "in "+e.Name+", the value of "+optionText(bare)+" has no quotes: the characters / + = and : break the value")
+
+	if lastUnquoted != "" {
+		r.add(ruleJAASUnquoted, valueOf(e),
+			optionValueText(e, lastUnquoted)+" has no quotes: the characters / + = and : break the value")
 	}
-	if escaped != "" {
-		r.add(ruleJAASBackslash, valueOf(e), "in "+e.Name+", the value of "+optionText(escaped)+" contains a backslash, which starts an escape sequence")
+	if lastWithBackslash != "" {
+		r.add(ruleJAASBackslash, valueOf(e),
+			optionValueText(e, lastWithBackslash)+" contains a backslash, which starts an escape sequence")
 	}
-	if key := givenTwice(l); key != "" {
+	if key := givenTwice(login); key != "" {
 		r.add(ruleJAASTwice, valueOf(e), e.Name+" has "+optionText(key)+" more than once; Kafka uses the last one")
 	}
-	if !strings.HasSuffix(l.Module, jaas.PlainModule) {
-		return
+	if strings.HasSuffix(login.Module, jaas.PlainModule) {
+		checkAPIKey(r, e, login)
 	}
-	const shortSecret = 40
-	user := l.Value("username")
-	if len(user) >= shortSecret && jaas.IsCloudKey(l.Value("password")) && text.OneWord(user) && !text.Templated(user) {
+}
+
+func hasTypographicQuotes(o *jaas.Option) bool { return o.Bare && text.Curly(o.Value) }
+
+// needsQuotes reports whether a value without quotes can have any characters, as a credential or a placeholder.
+func needsQuotes(o *jaas.Option) bool {
+	return o.Bare && (isCredential(o.Key) || text.Templated(o.Value) || strings.Contains(o.Value, filler))
+}
+
+func losesBackslash(o *jaas.Option) bool { return !o.Bare && !o.Plain && badEscape(o.Value) }
+
+// optionValueText returns the beginning of a message about the value of an option.
+func optionValueText(e *link.Config, option string) string {
+	return "in " + e.Name + ", the value of " + optionText(option)
+}
+
+// checkAPIKey reports an API key of Confluent Cloud and its secret in the wrong options.
+func checkAPIKey(r *report, e *link.Config, login *jaas.Login) {
+	switch user := login.Value("username"); {
+	case looksLikeAPISecret(user) && jaas.IsCloudKey(login.Value("password")):
 		r.add(ruleJAASSwapped, valueOf(e), e.Name+" seems to have the API key as password and its secret as username")
-	} else if jaas.KeyAndSecret(user) {
-		r.add(ruleJAASJoined, valueOf(e), e.Name+" seems to have an API key and its secret in username, with a colon between them")
+	case jaas.KeyAndSecret(user):
+		r.add(ruleJAASJoined, valueOf(e),
+			e.Name+" seems to have an API key and its secret in username, with a colon between them")
 	}
+}
+
+func looksLikeAPISecret(v string) bool {
+	const shortest = 40
+	return len(v) >= shortest && text.OneWord(v) && !text.Templated(v)
 }
 
 // checkOption reports characters and words that a value contains only by mistake.
@@ -311,7 +387,7 @@ func checkOption(r *report, e *link.Config, o *jaas.Option) bool {
 	case text.Trim(o.Value) == o.Value || !isCredential(o.Key):
 		return false
 	}
-	r.add(rule, valueOf(e), "in "+e.Name+", the value of "+optionText(o.Key)+what)
+	r.add(rule, valueOf(e), optionValueText(e, o.Key)+what)
 	return true
 }
 
