@@ -173,49 +173,71 @@ func addMisplaced(r *report, e connectionSide, protocol string) {
 	}
 }
 
-// checkSASL checks what a SASL protocol needs.
+// checkSASL checks what a SASL protocol needs: a mechanism, and a login that fits it.
 func checkSASL(r *report, e connectionSide) {
 	login := &e.logins[e.side]
-	mechanism, said := e.mechanism()
+	module := moduleOf(login)
+	mechanism, setBy := e.mechanism()
+
 	switch {
-	case e.key(kMechanism).given && mechanism == "":
-		r.add(ruleNoMechanism, e.valueOf(kMechanism), e.name(kMechanism)+" is empty, but "+e.name(kProtocol)+" is a SASL protocol")
-		return
-	case mechanism == "" && e.key(kMechanism).likelyEntry == 0:
-		rule, message := ruleDefaultMechanism, e.name(kMechanism)+" is missing, and its default is GSSAPI (Kerberos)"
-		if login.OK && lacksServiceName(e, login) && e.key(kServiceName).likelyEntry == 0 && !e.key(kLoginClass).set {
-			rule, message = ruleKerberosByDefault, message+", which has no service name here"
-		}
-		r.add(rule, e.missing(kMechanism, kProtocol), message, "Add "+e.name(kMechanism)+", for example "+cmp.Or(mechanismOf(login), "PLAIN")+".")
-		return
+	case mechanism == "" && e.key(kMechanism).given:
+		r.add(ruleNoMechanism, e.valueOf(kMechanism),
+			e.name(kMechanism)+" is empty, but "+e.name(kProtocol)+" is a SASL protocol")
+	case mechanism == "" && !e.key(kMechanism).mayBeMisplaced():
+		addDefaultMechanism(r, e, login)
 	case !e.key(kJAAS).given:
 		checkNoJAAS(r, e, mechanism)
-		return
-	}
-	if !login.OK { // it is a placeholder, or checkJAAS reports why
+	case !login.OK: // it is a placeholder, or checkJAAS reports why
 		checkHandlers(r, e, mechanism)
 		if mechanism == oauth && text.Templated(e.key(kJAAS).value) {
 			checkOAuth(r, e, nil)
 		}
-		return
-	}
-	if !checkModule(r, e, mechanism, login) {
-		return // one of the two is wrong, so it is unknown what else is needed
-	}
-	checkHandlers(r, e, mechanism)
-	switch mechanism {
-	case oauth:
-		checkOAuth(r, e, login)
-	case iam:
-		if !e.key(kClientHandler).set && e.key(kClientHandler).likelyEntry == 0 {
-			r.add(ruleNoIAMHandler, e.missing(kClientHandler, kMechanism), e.name(kClientHandler)+" is missing: AWS_MSK_IAM needs it to sign requests",
-				"Add "+e.name(kClientHandler)+"="+iamHandler+".")
+	case module.contradicts(mechanism): // one of the two is wrong, so it is unknown what else is needed
+		addWrongModule(r, e, mechanism, module)
+	default:
+		checkModule(r, e, login, module)
+		checkHandlers(r, e, mechanism)
+		switch mechanism {
+		case oauth:
+			checkOAuth(r, e, login)
+		case iam:
+			checkIAMHandler(r, e)
+		case kerberos:
+			checkServiceName(r, e, login, e.valueOf(setBy))
 		}
-	case kerberos:
-		if lacksServiceName(e, login) {
-			e.addMissing(r, ruleNoServiceName, kServiceName, e.valueOf(said), e.name(kMechanism)+" is GSSAPI, but neither "+e.name(kServiceName)+" nor serviceName in "+e.name(kJAAS)+" names the service",
-				"Add "+e.name(kServiceName)+"=kafka, or the name that your brokers use.")
-		}
+	}
+}
+
+// addDefaultMechanism reports that the mechanism is missing. That is an error if Kerberos, the default, can't log in.
+func addDefaultMechanism(r *report, e connectionSide, login *jaas.Login) {
+	at := e.missing(kMechanism, kProtocol)
+	message := e.name(kMechanism) + " is missing, and its default is GSSAPI (Kerberos)"
+	hint := "Add " + e.name(kMechanism) + ", for example " + cmp.Or(mechanismOf(login), "PLAIN") + "."
+
+	mayFindServiceName := !login.OK || e.key(kServiceName).mayBeMisplaced() || e.key(kLoginClass).set
+	if lacksServiceName(e, login) && !mayFindServiceName {
+		r.add(ruleKerberosByDefault, at, message+", which has no service name here", hint)
+	} else {
+		r.add(ruleDefaultMechanism, at, message, hint)
+	}
+}
+
+// checkIAMHandler reports AWS_MSK_IAM without a callback handler.
+func checkIAMHandler(r *report, e connectionSide) {
+	if handler := e.key(kClientHandler); !handler.set && !handler.mayBeMisplaced() {
+		r.add(ruleNoIAMHandler, e.missing(kClientHandler, kMechanism),
+			e.name(kClientHandler)+" is missing: AWS_MSK_IAM needs it to sign requests",
+			"Add "+e.name(kClientHandler)+"="+iamHandler+".")
+	}
+}
+
+// checkServiceName reports Kerberos without a service name, at the value that selects Kerberos.
+func checkServiceName(r *report, e connectionSide, login *jaas.Login, at place) {
+	if lacksServiceName(e, login) {
+		e.addMissing(r, ruleNoServiceName, kServiceName, at,
+			e.name(kMechanism)+" is GSSAPI, but neither "+e.name(kServiceName)+
+				" nor serviceName in "+e.name(kJAAS)+" names the service",
+			"Add "+e.name(kServiceName)+"=kafka, or the name that your brokers use.")
 	}
 }
 
@@ -255,33 +277,78 @@ func checkNoJAAS(r *report, e connectionSide, mechanism string) {
 	}
 }
 
-// checkModule checks the login module, and reports whether it can belong to the mechanism.
-func checkModule(r *report, e connectionSide, mechanism string, login *jaas.Login) bool {
-	want := jaas.ModuleOf[mechanism]
-	is := login.Module[strings.LastIndexByte(login.Module, '.')+1:]
-	near, pack := "", jaas.PackageOf[is]
-	if is != jaas.KerberosModule && (pack == "" || strings.TrimSuffix(login.Module, is) != pack) {
-		near = cmp.Or(jaas.NearModule(is), link.NearestName(is, jaas.PlainModule, jaas.ScramModule, jaas.OAuthModule))
+// loginModule is the class that a login names: its package with the last point, and its simple name.
+type loginModule struct{ javaPackage, name string }
+
+func moduleOf(login *jaas.Login) loginModule {
+	i := strings.LastIndexByte(login.Module, '.') + 1
+	return loginModule{javaPackage: login.Module[:i], name: login.Module[i:]}
+}
+
+// contradicts reports whether both the module and the mechanism are known, and don't belong together.
+func (m loginModule) contradicts(mechanism string) bool {
+	needed := jaas.ModuleOf[mechanism]
+	return needed != "" && m.name != needed && jaas.PackageOf[m.name] != ""
+}
+
+// correction returns the full name of the module that was probably meant. It is empty if m is right, or resembles no
+// known module.
+func (m loginModule) correction() string {
+	hasRightPackage := m.javaPackage != "" && m.javaPackage == jaas.PackageOf[m.name]
+	if hasRightPackage || m.name == jaas.KerberosModule { // its package depends on the vendor of Java
+		return ""
 	}
-	switch {
-	case want != "" && is != want && pack != "":
-		if e.side == remoteSide && is == jaas.PlainModule && e.conn == link.ConnectionOutbound && e.protocol() == "SASL_SSL" && unsupportedByCloud(mechanism) && cloudRemote(e.half) != "" {
-			return false // the mechanism is wrong, which checkCloudLogin reports
-		}
-		r.add(ruleWrongModule, e.valueOf(kJAAS), e.name(kJAAS)+" names "+is+", but "+e.name(kMechanism)+" is "+mechanism+", which needs "+want, "Replace the login module with "+want+", or use the mechanism of "+is+".")
-		return false
-	case near != "":
-		r.add(ruleUnknownModule, e.valueOf(kJAAS), e.name(kJAAS)+" names a login module that brokers don't have", "Replace the login module with "+jaas.PackageOf[near]+near+".")
-		return true
-	case is != jaas.PlainModule && is != jaas.ScramModule || e.key(kJAAS).likelyEntry != 0:
-		return true
+
+	meant := jaas.NearModule(m.name)
+	if meant == "" {
+		meant = link.NearestName(m.name, jaas.PlainModule, jaas.ScramModule, jaas.OAuthModule)
 	}
+	return jaas.PackageOf[meant] + meant
+}
+
+func (m loginModule) needsPassword() bool {
+	return m.name == jaas.PlainModule || m.name == jaas.ScramModule
+}
+
+// addWrongModule reports a login module that belongs to another mechanism.
+func addWrongModule(r *report, e connectionSide, mechanism string, module loginModule) {
+	if module.name == jaas.PlainModule && unsupportedByCloud(mechanism) && logsInToCloud(e) {
+		return // the mechanism is wrong, which checkCloudLogin reports
+	}
+
+	needed := jaas.ModuleOf[mechanism]
+	r.add(ruleWrongModule, e.valueOf(kJAAS),
+		e.name(kJAAS)+" names "+module.name+", but "+e.name(kMechanism)+" is "+mechanism+", which needs "+needed,
+		"Replace the login module with "+needed+", or use the mechanism of "+module.name+".")
+}
+
+// logsInToCloud reports whether a side connects with SASL_SSL to another cluster in Confluent Cloud.
+func logsInToCloud(e connectionSide) bool {
+	connects := e.side == remoteSide && e.conn == link.ConnectionOutbound
+	return connects && e.protocol() == "SASL_SSL" && cloudRemote(e.half) != ""
+}
+
+// checkModule reports a login module that is misspelt, or lacks its credentials.
+func checkModule(r *report, e connectionSide, login *jaas.Login, module loginModule) {
+	switch meant := module.correction(); {
+	case meant != "":
+		r.add(ruleUnknownModule, e.valueOf(kJAAS),
+			e.name(kJAAS)+" names a login module that brokers don't have",
+			"Replace the login module with "+meant+".")
+	case module.needsPassword() && !e.key(kJAAS).mayBeMisplaced():
+		checkCredentials(r, e, login)
+	}
+}
+
+// checkCredentials reports a missing user name or password, unless the name contains both: see [checkAPIKey].
+func checkCredentials(r *report, e connectionSide, login *jaas.Login) {
 	for _, option := range [...]string{"username", "password"} {
-		if login.Value(option) == "" && !jaas.KeyAndSecret(login.Value("username")) { // which another rule reports
-			r.add(ruleNoCredential, e.valueOf(kJAAS), e.name(kJAAS)+" has no "+option, "Add "+option+`="…" before the semicolon.`+login.OtherSpelling(option))
+		if login.Value(option) == "" && !jaas.KeyAndSecret(login.Value("username")) {
+			r.add(ruleNoCredential, e.valueOf(kJAAS),
+				e.name(kJAAS)+" has no "+option,
+				"Add "+option+`="…" before the semicolon.`+login.OtherSpelling(option))
 		}
 	}
-	return true
 }
 
 // checkOneLogin reports that both sides log in with one API key. On a bidirectional link that can
