@@ -233,7 +233,8 @@ func lastBefore(req *link.CreateRequest, i int) int {
 // checked later.
 func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 	e := &h.req.Configs[i]
-	if v != "" && len(v) != len(e.Value.Reveal()) && s.grammar != filterJSON && s.grammar < pemCertificate {
+	wasTrimmed := v != "" && len(v) != len(e.Value.Reveal())
+	if wasTrimmed && s.grammar.reportsOuterWhitespace() {
 		r.add(ruleBlanks, valueOf(e), "the value of "+e.Name+" has whitespace around it, which the service removes")
 	}
 	checkHidden(r, e, s, v)
@@ -250,13 +251,7 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 	case modeName:
 		return 0 // readModes checks the last entry of each
 	case filterJSON:
-		set, directional := checkFilters(r, e, s, v)
-		if set != nil && s.id == kTopicFilters {
-			h.topics = set
-		} else if set != nil {
-			h.groups = set
-		}
-		h.directional = h.directional || directional
+		h.readFilters(r, e, s, v)
 		return 0
 	case className:
 		return checkClass(r, h.opts.Edition, e, s, v)
@@ -274,31 +269,26 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 		return h.readAddresses(r, e, v)
 	case opaque:
 		return checkSecretSlips(r, e, v)
+	case linkPrefix:
+		return checkSlips(r, e, s, v) | checkPrefix(r, e, s, v)
+	default:
+		return checkText(r, h.opts.Edition, e, s, v)
 	}
-	listed := len(r.problems)
-	is := checkSlips(r, e, s, v)
-	switch slipped := len(r.problems) > listed; {
-	case s.grammar == linkPrefix:
-		return is | checkPrefix(r, e, s, v)
-	case slipped:
-		return is // other problems would only be consequences
+}
+
+// readFilters checks a value with filters, and stores the topics or groups that they select.
+func (h *half) readFilters(r *report, e *link.Config, s *spec, v string) {
+	selected, directional := checkFilters(r, e, s, v)
+	h.directional = h.directional || directional
+	if selected == nil {
+		return
 	}
-	switch s.grammar {
-	case startOffset:
-		checkStartOffset(r, e, v)
-	case topicConfigList:
-		checkTopicConfigs(r, h.opts.Edition, e, s, v)
-	case cipherList:
-		checkCiphers(r, e, v)
-	case storePath:
-		checkStorePath(r, e, v)
-	case classList:
-		checkClassList(r, e, v)
-		checkPlain(r, h.opts.Edition, e, s, v)
-	case plainText:
-		checkPlain(r, h.opts.Edition, e, s, v)
+
+	if s.id == kTopicFilters {
+		h.topics = selected
+	} else {
+		h.groups = selected
 	}
-	return is
 }
 
 // Check checks a definition by itself, like [Create], but also considers what its

@@ -183,6 +183,15 @@ const (
 	opaque
 )
 
+// reportsOuterWhitespace reports whether [ruleBlanks] applies to values of this grammar.
+func (g grammar) reportsOuterWhitespace() bool {
+	switch g {
+	case plainText, boolean, integer, decimal, modeName, enumeration, hintedEnum, className, tokenURL, jaasText:
+		return true
+	}
+	return false
+}
+
 // spec is a key with what is needed to check its value.
 type spec struct {
 	key     link.Key

@@ -198,36 +198,88 @@ func otherStore(s *spec, v string) bool {
 	return (s.id == kKeystoreType || s.id == kTruststoreType) && containsFold(otherStores, v)
 }
 
+// checkText checks a string or a list: first for mistakes of copying, and then by its grammar.
+func checkText(r *report, edition link.Edition, e *link.Config, s *spec, v string) outcome {
+	listed := len(r.problems)
+	result := checkSlips(r, e, s, v)
+	if len(r.problems) > listed {
+		return result // other problems would only be consequences
+	}
+
+	switch s.grammar {
+	case startOffset:
+		checkStartOffset(r, e, v)
+	case topicConfigList:
+		checkTopicConfigs(r, edition, e, s, v)
+	case cipherList:
+		checkCiphers(r, e, v)
+	case storePath:
+		checkStorePath(r, e, v)
+	case classList:
+		checkClassList(r, e, v)
+		checkPlain(r, edition, e, s, v)
+	case plainText:
+		checkPlain(r, edition, e, s, v)
+	}
+	return result
+}
+
 // checkPlain checks strings and lists without a grammar of their own.
 func checkPlain(r *report, edition link.Edition, e *link.Config, s *spec, v string) {
-	k := &s.key
+	isFreeList := s.key.Type == link.TypeList && s.key.Values == nil
+	hasUsualValues := s.key.Values != nil && s.key.OpenValues
+
 	switch {
 	case s.id == kEndpointCheck:
-		// Java supports two ways to compare host names. An empty string disables the check.
-		if v != "" && !text.EqualFold(v, "https") && !text.EqualFold(v, "ldaps") && !text.Templated(v) && !text.EqualFold(v, "null") && !(text.Quoted(v) && len(v) == 2) {
-			r.add(ruleValueUnknown, valueOf(e), e.Name+" is "+show(v)+", which Java doesn't support", "Use https, or an empty value to disable the check.")
-		}
-	case v == "" && k.NonEmpty:
-		r.add(ruleEmptyValue, valueOf(e), e.Name+" is empty")
+		checkEndpointAlgorithm(r, e, v)
 	case v == "":
-	case s.id == kTLSProtocol && containsFold(unusableProtocols, v):
-		r.add(ruleNoTLSVersion, valueOf(e), e.Name+" is "+show(v)+", which Java disables by default or can't use for Kafka's connections", "Use TLSv1.3 or TLSv1.2.")
-	case k.Type == link.TypeList && k.Values == nil:
-		if slices.Contains(slices.Collect(text.Items(v, true)), "") {
-			checkEmptyItem(r, edition, e)
+		if s.key.NonEmpty {
+			r.add(ruleEmptyValue, valueOf(e), e.Name+" is empty")
 		}
-	case k.Values != nil && k.OpenValues:
-		for item := range text.Items(v, k.Type == link.TypeList) {
-			if item == "" {
-				checkEmptyItem(r, link.Edition{}, e)
-				return
-			}
-			if !slices.Contains(k.Values, item) && !text.Templated(item) && !(k.FoldCase && containsFold(k.Values, item)) {
-				r.add(ruleValueUnknown, valueOf(e), e.Name+" contains "+showItem(v, item)+", which is not one of its known values", listHint(k, item))
-				return
-			}
+	case s.id == kTLSProtocol && containsFold(unusableProtocols, v):
+		r.add(ruleNoTLSVersion, valueOf(e),
+			e.Name+" is "+show(v)+", which Java disables by default or can't use for Kafka's connections",
+			"Use TLSv1.3 or TLSv1.2.")
+	case isFreeList && hasEmptyItem(v):
+		checkEmptyItem(r, edition, e)
+	case hasUsualValues:
+		checkUsualValues(r, e, &s.key, v)
+	}
+}
+
+// checkEndpointAlgorithm checks ssl.endpoint.identification.algorithm: Java has two ways to compare host names.
+func checkEndpointAlgorithm(r *report, e *link.Config, v string) {
+	isSupported := text.EqualFold(v, "https") || text.EqualFold(v, "ldaps")
+	isEmptyQuotes := text.Quoted(v) && len(v) == 2
+	meansNoCheck := v == "" || isEmptyQuotes || text.EqualFold(v, "null")
+
+	if !isSupported && !meansNoCheck && !text.Templated(v) {
+		r.add(ruleValueUnknown, valueOf(e),
+			e.Name+" is "+show(v)+", which Java doesn't support",
+			"Use https, or an empty value to disable the check.")
+	}
+}
+
+// checkUsualValues reports a value, or the first item of a list, that is not among the usual values of its key.
+func checkUsualValues(r *report, e *link.Config, k *link.Key, v string) {
+	for item := range text.Items(v, k.Type == link.TypeList) {
+		if item == "" {
+			checkEmptyItem(r, link.Edition{}, e)
+			return
+		}
+
+		isUsual := slices.Contains(k.Values, item) || k.FoldCase && containsFold(k.Values, item)
+		if !isUsual && !text.Templated(item) {
+			r.add(ruleValueUnknown, valueOf(e),
+				e.Name+" contains "+showItem(v, item)+", which is not one of its known values",
+				listHint(k, item))
+			return
 		}
 	}
+}
+
+func hasEmptyItem(list string) bool {
+	return slices.Contains(slices.Collect(text.Items(list, true)), "")
 }
 
 // checkEmptyItem reports a list with an empty item, unless the release is known to accept it.
@@ -284,7 +336,7 @@ func checkTopicConfigs(r *report, edition link.Edition, e *link.Config, s *spec,
 		}
 	}
 	if len(odd) == 0 {
-		if slices.Contains(slices.Collect(text.Items(v, true)), "") {
+		if hasEmptyItem(v) {
 			checkEmptyItem(r, edition, e)
 		}
 		return
