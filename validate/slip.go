@@ -138,48 +138,84 @@ const (
 // checkSlips reports typical mistakes of copying, templates, escaping and conversion, in values that
 // the service accepts.
 func checkSlips(r *report, e *link.Config, s *spec, v string) outcome {
-	if v == "" || ordinary(v) && !strings.HasPrefix(v, s.key.Name) {
+	if ordinary(v) && !strings.HasPrefix(v, s.key.Name) {
 		return 0
 	}
-	if v = withoutKey(r, e, v); v == "" {
+
+	v = withoutKey(r, e, v)
+	if v == "" {
 		return 0
 	}
 	if other, ok := embeddedKey(v); ok {
 		return addEmbeddedConfig(r, e, other)
 	}
-	refused := s.grammar == linkPrefix
-	last := v[len(v)-1]
-	switch {
-	case s.grammar != linkPrefix && wrapped(v):
-		addQuoted(r, e)
-	case text.IsNullWord(v) && !(text.EqualFold(v, "none") && s.id == kEndpointCheck) && !slices.Contains(s.key.Values, v):
-		r.add(ruleNullWord, valueOf(e), "the value of "+e.Name+" is the word "+v+", which is read literally")
-	case refused && !text.Templated(v):
-		// Another rule rejects such a value.
-	case strings.Contains(v, " #"):
-		r.add(ruleInlineComment, valueOf(e), "the value of "+e.Name+" contains a comment, which is read as part of it")
-	case text.HTMLEscaped(v):
-		r.add(ruleEscapedValue, valueOf(e), "the value of "+e.Name+" is escaped for HTML")
-	case refused:
-	case text.BlockMarker(v) != "":
-		r.add(ruleBlockMarker, valueOf(e), "the value of "+e.Name+" begins with "+text.BlockMarker(v)+", YAML's mark for text of several lines, which is read as part of it")
-	case text.LeftoverEscape(v):
-		r.add(ruleBackslash, valueOf(e), "the value of "+e.Name+" contains a backslash that remains from escaping")
-	case text.URLEncoded(v) && !strings.HasSuffix(e.Name, ".url"): // URLs can contain escapes
-		r.add(ruleURLEncoded, valueOf(e), "the value of "+e.Name+" is URL-encoded")
-	case last == '=' && text.Base64Text(v):
-		r.add(ruleBase64, valueOf(e), "the value of "+e.Name+" is plain text in base64")
-	case last == ';', last == ',' && s.key.Type != link.TypeList:
-		r.add(ruleTrailingMark, valueOf(e), "the value of "+e.Name+" ends with "+strconv.Quote(string(last))+", which is read as part of it")
-	case s.key.Type != link.TypeList && strings.ContainsAny(v, "\n\r\t"):
-		r.add(ruleInvisible, valueOf(e), "the value of "+e.Name+" contains an invisible character, "+unicodeName(rune(v[strings.IndexAny(v, "\n\r\t")])), "Remove the line breaks and tabs.")
-	case text.Mixed(v):
-		r.add(ruleLookAlike, valueOf(e), "the value of "+e.Name+" contains letters that only look like plain ones")
-	default:
-		oddCharacters(r, e, v)
+
+	if s.grammar == linkPrefix {
+		checkPrefixSlips(r, e, v)
+	} else {
+		checkTextSlips(r, e, s, v)
 	}
 	return 0
 }
+
+// checkPrefixSlips reports mistakes in a prefix that [checkPrefix] can accept: a word, or a template.
+func checkPrefixSlips(r *report, e *link.Config, v string) {
+	switch {
+	case text.IsNullWord(v):
+		addNullWord(r, e, v)
+	case text.Templated(v) && hasInlineComment(v):
+		addInlineComment(r, e)
+	case text.Templated(v) && text.HTMLEscaped(v):
+		addHTMLEscaped(r, e)
+	}
+}
+
+// checkTextSlips reports the first mistake in any other value that is not empty.
+func checkTextSlips(r *report, e *link.Config, s *spec, v string) {
+	isList := s.key.Type == link.TypeList
+	isURL := strings.HasSuffix(e.Name, ".url")
+	last := v[len(v)-1:]
+	breakOrTab := strings.IndexAny(v, "\n\r\t")
+
+	switch at := valueOf(e); {
+	case wrapped(v):
+		addQuoted(r, e)
+	case text.IsNullWord(v) && !isDeliberateWord(s, v):
+		addNullWord(r, e, v)
+	case hasInlineComment(v):
+		addInlineComment(r, e)
+	case text.HTMLEscaped(v):
+		addHTMLEscaped(r, e)
+	case text.BlockMarker(v) != "":
+		r.add(ruleBlockMarker, at,
+			"the value of "+e.Name+" begins with "+text.BlockMarker(v)+
+				", YAML's mark for text of several lines, which is read as part of it")
+	case text.LeftoverEscape(v):
+		r.add(ruleBackslash, at, "the value of "+e.Name+" contains a backslash that remains from escaping")
+	case text.URLEncoded(v) && !isURL:
+		r.add(ruleURLEncoded, at, "the value of "+e.Name+" is URL-encoded")
+	case last == "=" && text.Base64Text(v):
+		r.add(ruleBase64, at, "the value of "+e.Name+" is plain text in base64")
+	case last == ";", last == "," && !isList:
+		r.add(ruleTrailingMark, at,
+			"the value of "+e.Name+" ends with "+strconv.Quote(last)+", which is read as part of it")
+	case breakOrTab >= 0 && !isList:
+		r.add(ruleInvisible, at,
+			"the value of "+e.Name+" contains an invisible character, "+unicodeName(rune(v[breakOrTab])),
+			"Remove the line breaks and tabs.")
+	case text.Mixed(v):
+		r.add(ruleLookAlike, at, "the value of "+e.Name+" contains letters that only look like plain ones")
+	default:
+		oddCharacters(r, e, v)
+	}
+}
+
+// isDeliberateWord reports whether people set a key to a word such as none on purpose.
+func isDeliberateWord(s *spec, word string) bool {
+	return slices.Contains(s.key.Values, word) || s.id == kEndpointCheck && text.EqualFold(word, "none")
+}
+
+func hasInlineComment(v string) bool { return strings.Contains(v, " #") }
 
 // checkSecretSlips is [checkSlips] for passwords and other secrets. It reports only mistakes that are hardly
 // a part of a secret.
@@ -187,7 +223,7 @@ func checkSecretSlips(r *report, e *link.Config, v string) outcome {
 	if text.IsFailedTemplate(v) {
 		oddCharacters(r, e, v)
 	} else if text.IsNullWord(v) {
-		r.add(ruleNullWord, valueOf(e), "the value of "+e.Name+" is the word "+v+", which is read literally")
+		addNullWord(r, e, v)
 	} else if secretInQuotes(v) {
 		addQuoted(r, e)
 	} else if rest := withoutKey(r, e, v); rest != v {
@@ -248,6 +284,18 @@ func wrapped(v string) bool { return text.Quoted(v) && !strings.Contains(v[1:len
 
 func addQuoted(r *report, e *link.Config) {
 	r.add(ruleQuotedValue, valueOf(e), "the value of "+e.Name+" is in quotes, which are read as part of it")
+}
+
+func addNullWord(r *report, e *link.Config, v string) {
+	r.add(ruleNullWord, valueOf(e), "the value of "+e.Name+" is the word "+v+", which is read literally")
+}
+
+func addInlineComment(r *report, e *link.Config) {
+	r.add(ruleInlineComment, valueOf(e), "the value of "+e.Name+" contains a comment, which is read as part of it")
+}
+
+func addHTMLEscaped(r *report, e *link.Config) {
+	r.add(ruleEscapedValue, valueOf(e), "the value of "+e.Name+" is escaped for HTML")
 }
 
 // ordinary reports whether a value can't have any of these mistakes. It is fast, because most values
