@@ -185,6 +185,25 @@ func (p *providers) checkClass(r *report, e *link.Config, provider string, listK
 // or without its end. The groups are the beginning, the provider, the rest and the end.
 var nearReference = regexp.MustCompile(`(\$?\$\{ *|\$\(|\$|\{)([\w.-]+) *:([^}]*)(\}?)`)
 
+// configReference is a match of [nearReference], such as ${file:/etc/link:password}.
+type configReference struct {
+	// whole is all of the match, and target its [PATH:]KEY.
+	whole, provider, target string
+}
+
+func (c configReference) hasTwoDollars() bool { return strings.HasPrefix(c.whole, "$$") }
+
+// isWellFormed also accepts a second dollar sign, with which templates escape the first.
+func (c configReference) isWellFormed() bool {
+	exact := "${" + c.provider + ":" + c.target + "}"
+	return c.whole == exact || c.whole == "$"+exact
+}
+
+// looksLikeShell reports whether it can be a variable of the shell, such as ${NAME:0:4} or ${name:-default}.
+func (c configReference) looksLikeShell() bool {
+	return strings.ToUpper(c.provider) == c.provider || !providerReference.MatchString(c.whole)
+}
+
 // checkReferences reports the first reference in a value that Kafka can't resolve.
 func (p *providers) checkReferences(r *report, e *link.Config) {
 	v := e.Value.Reveal()
@@ -192,32 +211,55 @@ func (p *providers) checkReferences(r *report, e *link.Config) {
 		return
 	}
 
-	in := "a reference in " + namedText(e.Name)
-	for _, m := range nearReference.FindAllStringSubmatch(v, -1) {
-		provider, rest := m[2], m[3]
-		wellFormed := m[0] == "${"+provider+":"+rest+"}" || m[0] == "$${"+provider+":"+rest+"}"
-		ofShell := !r.literal && (strings.ToUpper(provider) == provider || !providerReference.MatchString(m[0]))
-		switch {
-		case p.listed[provider] && !wellFormed:
-			r.add(ruleProviderReference, valueOf(e), in+" doesn't have the form ${NAME:…}")
-			return
-		case p.listed[provider] && m[1] == "$${" && !p.inTemplate:
-			r.add(ruleProviderReference, valueOf(e), in+" begins with $$, so Kafka keeps one $ before the value", "Remove one $: Kafka has no escape for it.")
-			return
-		case p.listed[provider]:
-			if fault := p.faultOf(provider, rest); fault != "" {
-				r.add(ruleProviderReference, valueOf(e), in+" "+fault)
-				return
-			}
-		case wellFormed && !ofShell && (len(p.listed) > 0 || p.keys[kProviders].given):
-			r.add(ruleProviderNotListed, valueOf(e), in+" names a provider that is not in config.providers")
+	for _, match := range nearReference.FindAllStringSubmatch(v, -1) {
+		reference := configReference{whole: match[0], provider: match[2], target: match[3]}
+		if reported := p.checkReference(r, e, reference); reported {
 			return
 		}
 	}
-	if p.mistypesColon(v) || r.literal && len(p.listed) > 0 && referenceWithoutProvider.MatchString(v) {
-		r.add(ruleProviderReference, valueOf(e), in+" has no colon after the name of a provider")
+
+	// In a template, ${name} is a variable.
+	lacksProvider := r.literal && len(p.listed) > 0 && referenceWithoutProvider.MatchString(v)
+	if lacksProvider || p.mistypesColon(v) {
+		r.add(ruleProviderReference, valueOf(e), referenceText(e)+" has no colon after the name of a provider")
 	}
 }
+
+// checkReference checks one reference in the value of e.
+func (p *providers) checkReference(r *report, e *link.Config, reference configReference) (reported bool) {
+	if !p.listed[reference.provider] {
+		return p.checkUnlistedReference(r, e, reference)
+	}
+
+	switch fault := p.faultOf(reference.provider, reference.target); {
+	case !reference.isWellFormed():
+		r.add(ruleProviderReference, valueOf(e), referenceText(e)+" doesn't have the form ${NAME:…}")
+	case reference.hasTwoDollars() && !p.inTemplate:
+		r.add(ruleProviderReference, valueOf(e),
+			referenceText(e)+" begins with $$, so Kafka keeps one $ before the value",
+			"Remove one $: Kafka has no escape for it.")
+	case fault != "":
+		r.add(ruleProviderReference, valueOf(e), referenceText(e)+" "+fault)
+	default:
+		return false
+	}
+	return true
+}
+
+// checkUnlistedReference reports a reference whose provider config.providers lacks, unless it may be other text.
+func (p *providers) checkUnlistedReference(r *report, e *link.Config, reference configReference) (reported bool) {
+	hasList := p.keys[kProviders].given
+	mayBeVariable := !r.literal && reference.looksLikeShell()
+	if !hasList || mayBeVariable || !reference.isWellFormed() {
+		return false
+	}
+
+	r.add(ruleProviderNotListed, valueOf(e), referenceText(e)+" names a provider that is not in config.providers")
+	return true
+}
+
+// referenceText returns the beginning of a message about a reference in the value of e.
+func referenceText(e *link.Config) string { return "a reference in " + namedText(e.Name) }
 
 var referenceWithoutProvider = regexp.MustCompile(`\$\{[^:}]+\}`)
 
