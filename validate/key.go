@@ -93,31 +93,57 @@ type unknownNames struct {
 // probably means, and other words.
 func (n *unknownNames) check(r *report, h *half, i int) (means string) {
 	e := &h.req.Configs[i]
-	full := *r.counter(SeverityWarning) >= maxProblems
-	if n.last == nil {
-		n.last = make(map[string]int)
+	reportIsFull := *r.counter(SeverityWarning) >= maxProblems
+
+	earlier, repeated := n.remember(e.Name, i)
+	if repeated && !reportIsFull && !keyvalue.MayBeSecret(h.req.Configs, i) {
+		checkDuplicate(r, h, i, earlier, nil)
 	}
-	if last, again := n.last[e.Name]; again && !full && !keyvalue.MayBeSecret(h.req.Configs, i) {
-		checkDuplicate(r, h, i, last, nil)
-	}
-	n.last[e.Name] = i
-	if _, family := link.LookupKey(e.Name); family {
+
+	if valid := checkDerivedKey(r, e); valid {
 		return ""
 	}
-	if _, _, ok := providerOf(e.Name); ok {
-		r.add(ruleUnlistedKey, nameOf(e), namedText(e.Name)+" belongs to a config provider, and no public listing of a link shows it")
-		return ""
-	}
-	if k, known := link.LookupKey(strings.TrimPrefix(e.Name, "local.")); known && k.Category == link.CategoryOAuthKafka4 {
-		r.add(ruleUnlistedKey, nameOf(e), e.Name+remarkOf(k).says)
-		return ""
-	}
-	if full {
+	if reportIsFull {
 		*r.counter(SeverityWarning)++ // it would not be listed anyway
 		return ""
 	}
 	n.unknown++
+	return n.checkWrongName(r, h, i)
+}
+
+// remember stores that entry i has a name, and returns the last entry that had it before.
+func (n *unknownNames) remember(name string, i int) (earlier int, repeated bool) {
+	if n.last == nil {
+		n.last = make(map[string]int)
+	}
+	earlier, repeated = n.last[name]
+	n.last[name] = i
+	return earlier, repeated
+}
+
+// checkDerivedKey checks the names that are valid without a row in the table of keys, and reports whether e has one:
+// a member of a family of keys, a config of a provider, or a newer key of OAuth on the local side.
+func checkDerivedKey(r *report, e *link.Config) (valid bool) {
+	if _, inFamily := link.LookupKey(e.Name); inFamily {
+		return true
+	}
+	if _, _, ok := providerOf(e.Name); ok {
+		r.add(ruleUnlistedKey, nameOf(e),
+			namedText(e.Name)+" belongs to a config provider, and no public listing of a link shows it")
+		return true
+	}
+	if k, ok := link.LookupKey(strings.TrimPrefix(e.Name, localPrefix)); ok && k.Category == link.CategoryOAuthKafka4 {
+		r.add(ruleUnlistedKey, nameOf(e), e.Name+remarkOf(k).says)
+		return true
+	}
+	return false
+}
+
+// checkWrongName reports what the name of entry i is instead of a key. Its result is that of [unknownNames.check].
+func (n *unknownNames) checkWrongName(r *report, h *half, i int) (means string) {
+	e := &h.req.Configs[i]
 	at := nameOf(e)
+
 	if e.Name == "" {
 		r.add(ruleUnknownKey, at, "the name of the config is empty", "Add the name, or remove the entry.")
 		return ""
@@ -132,29 +158,46 @@ func (n *unknownNames) check(r *report, h *half, i int) (means string) {
 		return key
 	}
 	if text.Templated(e.Name) && !section(e) {
-		return ""
+		return "" // it may be a key once it is filled in
 	}
 	if hint, ok := toolName(e.Name); ok {
 		r.add(ruleToolName, at, namedText(e.Name)+" is a flag or field of a tool, not a config key of a link", hint)
 		return hint
 	}
-	key := n.suggest(e.Name)
-	switch {
+	return n.addUnknownKey(r, h, i)
+}
+
+// addUnknownKey reports the name of entry i, which no other rule explains. It returns the key that was probably meant.
+func (n *unknownNames) addUnknownKey(r *report, h *half, i int) (meant string) {
+	e := &h.req.Configs[i]
+	meant = n.suggest(e.Name)
+
+	switch at := nameOf(e); {
 	case strings.HasPrefix(e.Name, "\ufeff"):
 		at.key = ""
-		r.add(ruleUnknownKey, at, "the file begins with a byte order mark, which became part of the first key", "Save the file as UTF-8 without a byte order mark.")
-	case key != "":
-		r.add(ruleUnknownKey, at, "unknown key "+showName(e.Name)+"; did you mean "+key+"?", "Rename it to "+key+", or remove it if "+key+" is already set.")
-	case !keyMaterial(e.Name) && keyvalue.MayBeSecret(h.req.Configs, i):
-		at.key = ""
-		r.add(ruleUnknownKey, at, "unknown key "+notShown+": it may be a value that slipped onto a line of its own", "Join it with the line before, or remove it.")
-	case !keyMaterial(e.Name):
-		r.add(ruleUnknownKey, at, "unknown key "+showName(e.Name), "Remove it: links have no such config.")
-	case !n.pasted: // one problem for all lines of a text
+		r.add(ruleUnknownKey, at,
+			"the file begins with a byte order mark, which became part of the first key",
+			"Save the file as UTF-8 without a byte order mark.")
+	case meant != "":
+		r.add(ruleUnknownKey, at,
+			"unknown key "+showName(e.Name)+"; did you mean "+meant+"?",
+			"Rename it to "+meant+", or remove it if "+meant+" is already set.")
+	case keyMaterial(e.Name):
+		if !n.pasted { // one problem for all lines of a text
+			r.add(ruleUnknownKey, at,
+				"unknown key "+notShown+": it looks like a line of a longer text, such as PEM",
+				"Make the whole text one value, with its line breaks escaped as the format requires.")
+		}
 		n.pasted = true
-		r.add(ruleUnknownKey, at, "unknown key "+notShown+": it looks like a line of a longer text, such as PEM", "Make the whole text one value, with its line breaks escaped as the format requires.")
+	case keyvalue.MayBeSecret(h.req.Configs, i):
+		at.key = ""
+		r.add(ruleUnknownKey, at,
+			"unknown key "+notShown+": it may be a value that slipped onto a line of its own",
+			"Join it with the line before, or remove it.")
+	default:
+		r.add(ruleUnknownKey, at, "unknown key "+showName(e.Name), "Remove it: links have no such config.")
 	}
-	return key
+	return meant
 }
 
 // foreignKeyHint splits a reason of [link.NonLinkKey] into an explanation and a hint. key is the key
