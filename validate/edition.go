@@ -83,43 +83,65 @@ var (
 
 // checkEdition checks what depends on the product and its release.
 func checkEdition(r *report, h *half) {
-	e := h.opts.Edition
-	switch {
-	case e.Product == link.Kafka || e.Product == link.MSK || e.Type == link.Basic || e.Type == link.Standard:
-		r.add(ruleNoLinksHere, place{}, e.String()+" can't store cluster links: it can only be the source of one")
+	edition := h.opts.Edition
+	if canOnlyBeSource(edition) {
+		r.add(ruleNoLinksHere, wholeBody,
+			edition.String()+" can't store cluster links: it can only be the source of one")
 		return
-	case e.Type == link.Freight:
-		r.add(ruleFreight, place{}, "Freight clusters may not support cluster links")
 	}
-	onCloud, usesKerberos := e.Product == link.Cloud, false
+	if edition.Type == link.Freight {
+		r.add(ruleFreight, wholeBody, "Freight clusters may not support cluster links")
+	}
+
+	onCloud, usesKerberos := edition.Product == link.Cloud, false
 	if onCloud {
 		checkCloudLocal(r, h)
-		for _, side := range sides {
-			end := connectionSide{h, side}
-			if mechanism, said := end.mechanism(); mechanism == kerberos {
-				usesKerberos = true
-				r.add(ruleCloudKerberos, end.valueOf(said), side.name(kMechanism)+" is GSSAPI, which Confluent Cloud does not offer")
-			}
-		}
+		usesKerberos = checkCloudKerberos(r, h)
 	}
-	if h.mode == link.ModeBidirectional && e.Before(7, 5) {
-		r.add(ruleOldBidirectional, h.valueOf(kLinkMode), "link.mode=BIDIRECTIONAL needs Confluent Platform 7.5, this is "+e.String())
-	}
-	if h.mode == link.ModeSource && e.Before(7, 1) {
-		r.add(ruleOldSource, h.valueOf(kLinkMode), "link.mode=SOURCE needs Confluent Platform 7.1, this is "+e.String())
-	}
-	if h.mode == link.ModeDestination && h.conn == link.ConnectionInbound && e.Before(7, 1) {
-		r.add(ruleOldSource, h.valueOf(kConnectionMode), "connection.mode=INBOUND needs Confluent Platform 7.1, this is "+e.String())
-	}
+	checkModesOfRelease(r, h)
+
 	for i := range h.req.Configs {
 		c := &h.req.Configs[i]
+		isSet := !c.Null && text.Trim(c.Value.Reveal()) != ""
 		switch s := specOf[c.Name]; {
-		case s == nil || c.Null || text.Trim(c.Value.Reveal()) == "":
+		case s == nil || !isSet:
 		case onCloud:
 			checkListed(r, c, s, usesKerberos)
 		default:
 			checkRelease(r, h, c, s)
 		}
+	}
+}
+
+func canOnlyBeSource(e link.Edition) bool {
+	return e.Product == link.Kafka || e.Product == link.MSK || e.Type == link.Basic || e.Type == link.Standard
+}
+
+// checkCloudKerberos reports each side of a half in Confluent Cloud that uses Kerberos.
+func checkCloudKerberos(r *report, h *half) (reported bool) {
+	for _, side := range sides {
+		e := connectionSide{h, side}
+		if mechanism, setBy := e.mechanism(); mechanism == kerberos {
+			r.add(ruleCloudKerberos, e.valueOf(setBy),
+				e.name(kMechanism)+" is GSSAPI, which Confluent Cloud does not offer")
+			reported = true
+		}
+	}
+	return reported
+}
+
+// checkModesOfRelease reports a mode that the release does not have.
+func checkModesOfRelease(r *report, h *half) {
+	switch edition := h.opts.Edition; {
+	case h.mode == link.ModeBidirectional && edition.Before(7, 5):
+		r.add(ruleOldBidirectional, h.valueOf(kLinkMode),
+			"link.mode=BIDIRECTIONAL needs Confluent Platform 7.5, this is "+edition.String())
+	case h.mode == link.ModeSource && edition.Before(7, 1):
+		r.add(ruleOldSource, h.valueOf(kLinkMode),
+			"link.mode=SOURCE needs Confluent Platform 7.1, this is "+edition.String())
+	case h.mode == link.ModeDestination && h.conn == link.ConnectionInbound && edition.Before(7, 1):
+		r.add(ruleOldSource, h.valueOf(kConnectionMode),
+			"connection.mode=INBOUND needs Confluent Platform 7.1, this is "+edition.String())
 	}
 }
 
