@@ -11,7 +11,7 @@ type enum struct {
 	name   string
 	listed []string
 	known  func(string) bool
-	// want was written by hand from the API specification.
+	// want is from the API specification, not generated from the code.
 	want string
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// The routes of OAS, by hand: operation id, method and path behind the
+// The routes of OAS, not generated: operation id, method and path behind the
 // cluster, query parameters, whether there is a body, and the status of success.
 const wantRoutes = `
 listKafkaLinks GET /links  - 200

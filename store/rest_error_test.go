@@ -113,7 +113,7 @@ func sentinels(t *testing.T) map[string]string {
 	return found
 }
 
-// The table is written by hand from the facts.
+// The table is not generated: it is written from the documents in fsm/SOURCES.md.
 func TestAPIError(t *testing.T) {
 	rejection := func(code link.Code) error {
 		v := fsm.Verdict{Outcome: fsm.Outcome{Verdict: fsm.Reject, To: "STOPPED", Code: code}}

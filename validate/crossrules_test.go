@@ -9,7 +9,7 @@ import (
 )
 
 // The rules X1 to X30 of fsm/SOURCES.md on settings that depend on each other, row by row, with the codes of the
-// rules that hold them. Written by hand; a row without a rule has its reason
+// rules that hold them. Not generated; a row without a rule has its reason
 // below.
 var crossRows = map[int]string{
 	1: "immutable-key", 2: "source-inbound pair-modes pair-nobody-dials both-inbound", 3: "bootstrap-on-inbound credentials-on-inbound",

@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// The matrix of modes, written by hand from P1 to P10: every half with
+// The matrix of modes, not generated but written from P1 to P10 of fsm/SOURCES.md: every half with
 // every half.
 func TestShapes(t *testing.T) {
 	halves := map[string]*link.CreateRequest{

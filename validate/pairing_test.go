@@ -9,7 +9,7 @@ import (
 )
 
 // The pairing rules P1 to P81 of fsm/SOURCES.md, row by row, with the codes of the rules that
-// hold them. Written by hand; a row that no definition shows has its reason
+// hold them. Not generated; a row that no definition shows has its reason
 // below.
 var pairingRows = map[string]string{
 	"P5": "pair-nobody-dials both-inbound", "P6": "source-inbound", "P7": "half-alone", "P8": "pair-modes",

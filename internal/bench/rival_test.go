@@ -9,7 +9,7 @@ import (
 	"github.com/qmuntal/stateless"
 )
 
-// errRefused is what the hand-made rivals give for an event that is not
+// errRefused is what the rivals without a library give for an event that is not
 // allowed.
 var errRefused = errors.New("bench: refused")
 

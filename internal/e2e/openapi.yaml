@@ -1,5 +1,5 @@
 # The operations of the Cluster Linking API (v3), in this project's own words,
-# written by hand from what is publicly known about them. Objects are closed, so
+# written from what is publicly known about them. Objects are closed, so
 # that a member which is not described here is found; servers may send more.
 openapi: 3.0.3
 info:

@@ -74,7 +74,7 @@ func refusedByProvider(config string) bool {
 }
 
 // TestRoundTripOfValidRequests writes requests that are right and reads them
-// again: what is lost is known by hand for each format.
+// again: the test lists what each format loses.
 func TestRoundTripOfValidRequests(t *testing.T) {
 	testsize.Checks(t, 20)
 	// Added: a mode that the tool always says.

@@ -97,7 +97,7 @@ func cases(t *testing.T) (list []operationCase) {
 	return list
 }
 
-// What the facts say of each case is found, at a place in the file, with a cure,
+// What testdata/cases.txt says of each case is found, at a place in the file, with a cure,
 // and nothing else is.
 func TestCases(t *testing.T) {
 	list := cases(t)

@@ -147,7 +147,7 @@ func TestMixCatches(t *testing.T) {
 	}
 }
 
-// TestMixCheck judges histories that were written by hand.
+// TestMixCheck judges fixed histories.
 func TestMixCheck(t *testing.T) {
 	at := int64(0)
 	call := func(op, value string, ifRevision kv.Revision, answer, got string, revision kv.Revision) storetest.LinkCall {

@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// The pictures of the manuals show only the main paths, so they are drawn by hand and tested against the tables.
+// The pictures of the manuals show only the main paths, so they are not generated, but tested against the tables.
 
 const lifecyclePage = "internal/docs/LIFECYCLE.md"
 

@@ -9,7 +9,7 @@ import (
 )
 
 // TestClusterLinkFields holds the table against rows that were written from the resource's
-// definition by hand: the path, its type, and what the field sets or accepts.
+// definition, not generated: the path, its type, and what the field sets or accepts.
 func TestClusterLinkFields(t *testing.T) {
 	const cluster = "spec.sourceKafkaCluster."
 	held(t, contract.ClusterLink(), [][4]string{
@@ -57,7 +57,7 @@ func split(s string) []string {
 	return strings.FieldsFunc(s, func(r rune) bool { return r == '.' || r == ' ' })
 }
 
-// TestTerraformFields holds the tables of the provider against rows written by hand.
+// TestTerraformFields holds the tables of the provider against rows that are not generated from them.
 func TestTerraformFields(t *testing.T) {
 	held(t, contract.TerraformLink(), [][4]string{
 		{"link_name", "", "", ""},

@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 )
 
-// TestMirrorMaker holds the table against rows written from the source by hand: a setting, its
+// TestMirrorMaker holds the table against rows written from the source, not generated: a setting, its
 // default, and the config of a link that it becomes.
 func TestMirrorMaker(t *testing.T) {
 	for _, row := range [][3]string{

@@ -7,7 +7,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// TestFlags holds the table against rows that were written from the sources by hand: the
+// TestFlags holds the table against rows that were written from the sources, not generated: the
 // command, a flag, whether it has a value, and its versions.
 func TestFlags(t *testing.T) {
 	for _, row := range []struct {

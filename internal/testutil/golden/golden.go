@@ -1,5 +1,5 @@
 // Package golden compares generated text with committed files, or with marked blocks in files that
-// are written by hand. With -update it rewrites them.
+// are otherwise not generated. With -update it rewrites them.
 package golden
 
 import (
@@ -25,7 +25,7 @@ type TB interface {
 	Fatalf(format string, args ...any)
 }
 
-// never marks a file that is written by hand, to check the code. It must not be rewritten.
+// never marks a file that checks the code, and so is not generated from it. It must not be rewritten.
 const never = "Never regenerate"
 
 // Block compares the block between <!-- generated:name --> and

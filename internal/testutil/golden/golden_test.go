@@ -42,7 +42,7 @@ func TestWhole(t *testing.T) {
 		{"fresh", "one\n", "one\n", false, "", "one\n"},
 		{"stale", "one\ntwo\n", "one\n2\n", false, "first difference at line 2:\n- two", "one\ntwo\n"},
 		{"updated", "one\n", "two\n", true, "", "two\n"},
-		{"witness", "# By hand. Never regenerate.\none\n", "two\n", true, never, "# By hand. Never regenerate.\none\n"},
+		{"witness", "# An oracle. Never regenerate.\none\n", "two\n", true, never, "# An oracle. Never regenerate.\none\n"},
 		{"words far below", "1\n2\n3\n4\n5\nNever regenerate\n", "two\n", true, "", "two\n"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// shapeOf says what an object of SARIF 2.1.0 must look like: written by hand
+// shapeOf says what an object of SARIF 2.1.0 must look like: written
 // from the standard (OASIS sarif-v2.1.0, sections in brackets), for what this
 // command writes. A member that is not listed is an error.
 type shapeOf map[string]check
