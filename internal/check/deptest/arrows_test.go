@@ -22,7 +22,6 @@ const (
 	yaml       = "go.yaml.in/yaml/v4"
 	hcl        = "github.com/hashicorp/hcl/v2/..."
 	shell      = "mvdan.cc/sh/v3/syntax"
-	cmp        = "github.com/google/go-cmp/..."
 	porcupine  = "github.com/anishathalye/porcupine"
 	// ours is every production package of this module.
 	ours = "ours"
@@ -49,28 +48,28 @@ var allowed = map[string][]string{
 	"internal/lib/topicconfig":      {"link"},
 	"internal/lib/userinfo":         {},
 	"link":                          {"internal/lib/keyneeds", "internal/lib/codes", "internal/lib/userinfo", jsonv2},
-	"internal/lib/quote":            {hcl},
+	"internal/lib/quote":            {},
 	"link/reader":                   {"internal/lib/quote", "internal/linkctl/contract", "internal/lib/codes", "internal/linkctl/document", "internal/linkctl/patches", "internal/lib/plain", "internal/linkctl/redact", "internal/lib/text", "link", "link/listing", "link/mirror", jsontext, yaml, hcl, shell, "internal/lib/keyvalue"},
 	"link/listing":                  {"internal/lib/text", "internal/lib/plain", "link", "link/mirror", yaml},
 	"internal/lib/linkconfig":       {"internal/lib/text", "link"},
 	"internal/lib/keyvalue":         {"internal/lib/text", "link"},
 	"link/mirror":                   {"internal/lib/keyvalue", "internal/lib/text", "internal/lib/codes", "link"},
 	"link/migrate":                  {"internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader"},
-	"link/linktest":                 {"internal/lib/keyneeds", "internal/lib/uniform", "link", "link/reader", rapid, cmp},
-	"link/cmd/linkctl":              {"internal/lib/keyneeds", "internal/lib/release", "internal/linkctl/identity", "internal/lib/text", "internal/lib/quote", "internal/linkctl/contract", "internal/linkctl/document", "internal/lib/codes", "internal/lib/plain", ours, "internal/linkctl/lint", "internal/linkctl/lint/files", yaml},
-	"validate":                      {"internal/lib/linkconfig", "internal/lib/keyneeds", "internal/lib/topicconfig", "internal/lib/keyvalue", "internal/linkctl/contract", "internal/lib/codes", "internal/lib/userinfo", "link", "validate/internal/addr", "validate/internal/jaas", "validate/internal/pem", "internal/lib/text", multierror, jsontext},
+	"link/linktest":                 {"internal/lib/keyneeds", "internal/lib/uniform", "link", rapid},
+	"link/cmd/linkctl":              {"internal/lib/keyneeds", "internal/lib/release", "internal/linkctl/identity", "internal/lib/text", "internal/lib/quote", "internal/linkctl/contract", "internal/lib/codes", "internal/lib/plain", ours, "internal/linkctl/lint", "internal/linkctl/lint/files"},
+	"validate":                      {"internal/lib/linkconfig", "internal/lib/keyneeds", "internal/lib/topicconfig", "internal/lib/keyvalue", "internal/lib/codes", "internal/lib/userinfo", "link", "validate/internal/addr", "validate/internal/jaas", "validate/internal/pem", "internal/lib/text", multierror, jsontext},
 	"validate/internal/addr":        {"internal/lib/text"},
 	"validate/internal/jaas":        {"internal/lib/text"},
 	"validate/internal/pem":         {},
 	"internal/lib/text":             {},
-	"validate/validatetest":         {"validate/internal/mistakes", "internal/lib/uniform", "link", "link/reader", "link/linktest", "validate", rapid, cmp},
+	"validate/validatetest":         {"validate/internal/mistakes", "internal/lib/uniform", "link", "link/linktest", "validate", rapid},
 	"validate/internal/mistakes":    {"link", "link/linktest", rapid},
 	"fsm":                           {"internal/lib/codes", "internal/lib/taskkeys", "link", looplab},
-	"fsm/internal/explore":          {"link", "fsm"},
+	"fsm/internal/explore":          {},
 	"fsm/work":                      {"internal/lib/codes", "link", "fsm"},
 	"fsm/work/worktest":             {"link", "fsm", "fsm/work"},
 	"fsm/script":                    {"internal/lib/codes", "internal/lib/command", "link", "fsm"},
-	"fsm/fsmtest":                   {"fsm/internal/excerpt", "fsm/internal/observed", "internal/lib/uniform", "link", "link/reader", "link/linktest", "fsm", "fsm/script", rapid, cmp},
+	"fsm/fsmtest":                   {"fsm/internal/excerpt", "fsm/internal/observed", "internal/lib/uniform", "link", "fsm", "fsm/script", rapid},
 	"fsm/internal/excerpt":          {},
 	"fsm/internal/observed":         {"link", "fsm"},
 	"store":                         {"internal/lib/linkconfig", "store/internal/topics", "store/internal/pacing", "store/internal/backoff", "internal/sleep", "internal/lib/codes", "internal/lib/taskkeys", "internal/lib/text", "internal/lib/topicconfig", "internal/lib/userinfo", "link", "validate", "fsm", "store/kv", "store/internal/roster", "store/internal/kvutil", "store/internal/hostcall", "store/internal/linktask", jsonv2},
@@ -97,7 +96,7 @@ var allowed = map[string][]string{
 	"store/memstore":                {"store/internal/leases", "store/kv", btree},
 	"store/dryrun":                  {"internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/codes", "link", "link/mirror", "link/reader", "validate", "fsm", "internal/linkctl/evidence", "internal/lib/text"},
 	"internal/linkctl/evidence":     {"internal/lib/codes", "link", "validate"},
-	"store/doctor":                  {"store/doctor/internal/shellparts", "internal/lib/text", "internal/linkctl/identity", "internal/linkctl/contract", "internal/lib/quote", "internal/lib/userinfo", "link", "link/mirror", "link/listing", "link/reader", "validate", "fsm"},
+	"store/doctor":                  {"store/doctor/internal/shellparts", "internal/lib/text", "internal/linkctl/identity", "internal/lib/quote", "internal/lib/userinfo", "link", "link/mirror", "link/listing", "link/reader", "validate", "fsm"},
 	"store/resttest":                {"store/internal/answerfault", "internal/lib/plain", "internal/lib/topicconfig", "link", "store", "store/clustertest", "store/trace"},
 	"store/cmd/linksim":             {"internal/lib/plain", "internal/lib/quote", "internal/lib/release", "link", "store", "store/clustertest", "store/resttest", "store/trace", "validate"},
 	// The world has no tests in it: the command's demo plays on it.
@@ -107,6 +106,14 @@ var allowed = map[string][]string{
 	"store/servertest":                 {"internal/lib/taskkeys", "link", "validate", "fsm", "store", "store/clustertest", "store/trace", rapid},
 	"store/storetest":                  {"link", "validate", "fsm", "store", "store/internal/kvutil", "store/kv", "store/kv/kvtest", "store/memstore", "store/clustertest", rapid, porcupine},
 	"store/doctor/internal/shellparts": {},
+	"internal/lib/uniform":             {rapid},
+	"store/internal/leases":            {"store/kv"},
+	"internal/linkctl/lint/files":      {},
+	"internal/linkctl/lint": {
+		"internal/lib/codes", "internal/lib/plain", "internal/lib/text", "internal/linkctl/document",
+		"internal/linkctl/evidence", "internal/linkctl/identity", "internal/linkctl/lint/files", "internal/linkctl/patches",
+		"link", "link/mirror", "link/reader", "store/dryrun", "validate", yaml,
+	},
 	// Only tests import this one.
 	"store/host/internal/fakeplane": {"store", "store/host"},
 }
@@ -127,10 +134,17 @@ var transport = []string{"net", "net/http", "log"}
 // noOS is besides banned outside commands: reading files is the caller's.
 var noOS = []string{"os", "os/...", "io/ioutil", "syscall"}
 
+// partsOfCommands are the internal packages that read files for a command. They may import noOS.
+var partsOfCommands = []string{"internal/linkctl/lint", "internal/linkctl/lint/files"}
+
 // clock are the functions of package time that look at it.
 var clock = []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 
 func TestArrows(t *testing.T) { report(t, arrows(load(t), allowed)) }
+
+func TestEachImportedPackageHasARow(t *testing.T) { report(t, missingRows(load(t), allowed)) }
+
+func TestEachPermissionIsUsed(t *testing.T) { report(t, unusedPermissions(load(t), allowed)) }
 
 // The example of a control plane shows that four packages are enough. It is in another module.
 func TestArrowsOfTheControlPlane(t *testing.T) {
@@ -184,7 +198,7 @@ func arrows(tr *tree.Tree, allowed map[string][]string) (wrong []string) {
 	for _, p := range tr.Packages {
 		may, ok := allowed[p.Path]
 		if len(p.Files) == 0 || !ok && p.Kind() == tree.Internal {
-			continue // an internal package that is in the table is held to it
+			continue // missingRows checks that no package of the table imports it
 		}
 		if !ok {
 			wrong = append(wrong, fmt.Sprintf("%s: on disk and not in the table", p.Path))
@@ -199,6 +213,34 @@ func arrows(tr *tree.Tree, allowed map[string][]string) (wrong []string) {
 		}
 	}
 	slices.Sort(wrong)
+	return wrong
+}
+
+// missingRows checks that each of our packages that a row allows has a row too. Without one it could import anything,
+// and so could its importers, through it.
+func missingRows(tr *tree.Tree, allowed map[string][]string) (wrong []string) {
+	for importer, targets := range allowed {
+		for _, target := range targets {
+			if _, hasRow := allowed[target]; !hasRow && tr.Lookup(target) != nil {
+				wrong = append(wrong, fmt.Sprintf("%s: may import %s, which has no row in the table", importer, target))
+			}
+		}
+	}
+	slices.Sort(wrong)
+	return wrong
+}
+
+// unusedPermissions checks that each package imports all that its row names.
+func unusedPermissions(tr *tree.Tree, allowed map[string][]string) (wrong []string) {
+	for _, p := range tr.Packages {
+		paths := importsOf(p)
+		for _, permission := range allowed[p.Path] {
+			uses := func(imported string) bool { return matches([]string{permission}, imported) }
+			if permission != ours && !slices.ContainsFunc(paths, uses) {
+				wrong = append(wrong, fmt.Sprintf("%s: does not import %s; remove it from the row", p.Path, permission))
+			}
+		}
+	}
 	return wrong
 }
 
@@ -227,7 +269,7 @@ func forbidden(tr *tree.Tree, p *tree.Package, may []string, imported string) st
 		return ""
 	case matches(banned, imported):
 		return "banned in production"
-	case p.Kind() != tree.Command && matches(noOS, imported):
+	case p.Kind() != tree.Command && !slices.Contains(partsOfCommands, p.Path) && matches(noOS, imported):
 		return "only commands touch the system"
 	}
 	return ""

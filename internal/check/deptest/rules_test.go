@@ -3,6 +3,7 @@ package deptest
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,6 +104,44 @@ func TestRulesBite(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			if wrong := all(plant(t, clean, tc.file, tc.src)); len(wrong) > 0 {
 				t.Errorf("called wrong: %q", wrong)
+			}
+		})
+	}
+}
+
+func TestHolesOfTheTableAreFound(t *testing.T) {
+	tr := plant(t, map[string]string{
+		"link/a.go":       "package link\n\nimport (\n\t_ \"" + ourPath + "internal/x\"\n\t_ \"" + jsontext + "\"\n)\n",
+		"link/a_test.go":  "package link\n\nimport _ \"" + rapid + "\"\n",
+		"internal/x/x.go": "package x\n",
+	}, "", "")
+
+	for _, tc := range []struct {
+		name  string
+		table map[string][]string
+		want  []string
+	}{
+		{"none", map[string][]string{"link": {"internal/x", jsonv2}, "internal/x": {}}, nil},
+		{
+			"no row",
+			map[string][]string{"link": {"internal/x", jsonv2}},
+			[]string{"link: may import internal/x, which has no row in the table"},
+		},
+		{
+			"unused arrow",
+			map[string][]string{"link": {"internal/x", jsonv2}, "internal/x": {"link"}},
+			[]string{"internal/x: does not import link; remove it from the row"},
+		},
+		{
+			"dependency of a test",
+			map[string][]string{"link": {"internal/x", jsonv2, rapid}, "internal/x": {}},
+			[]string{"link: does not import pgregory.net/rapid; remove it from the row"},
+		},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			got := slices.Concat(missingRows(tr, tc.table), unusedPermissions(tr, tc.table))
+			if !slices.Equal(got, tc.want) {
+				t.Errorf("violations %q, want %q", got, tc.want)
 			}
 		})
 	}
