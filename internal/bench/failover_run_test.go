@@ -2,18 +2,63 @@ package bench
 
 import (
 	"context"
+	"log/slog"
+	"os"
+	"sync"
+	"testing"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
-func init() {
-	run := func(ctx context.Context, c *store.Cluster, fetching func()) error {
-		//lint:ignore SA1019 it measures the host without the checks that a Host adds for its server
-		return host.Run(ctx, c, emptyPlane{func(string) { fetching() }}, nil)
-	}
-	failoverWays = append(failoverWays, failoverWay{"run", hostedBy(run)})
+func init() { failoverWays = append(failoverWays, failoverWay{"run", hostedBy(openEmptyServer)}) }
+
+func openEmptyServer(b *testing.B, s hostSetup) (*store.Cluster, func(context.Context) error) {
+	var fetched sync.Map
+	plane := emptyPlane{func(topic string) {
+		if _, again := fetched.LoadOrStore(topic, true); !again {
+			s.fetching()
+		}
+	}}
+	// A warning, such as that of the missing keyring, would split the line of the result.
+	onlyErrors := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
+
+	options := &store.Options{Metrics: s.metrics, Logger: onlyErrors}
+	h, err := host.New("east", "host-1", s.backend, emptyServer{plane, s.dialer}, options)
+	must(b, err)
+	return h.Cluster(), func(ctx context.Context) error { return h.Run(ctx, nil) }
 }
+
+// emptyServer is a server for failovers whose duties cost nothing. Each mirror topic has all records of its source.
+type emptyServer struct {
+	emptyPlane
+	store.Dialer
+}
+
+func topicWithID(id string) store.TopicInfo {
+	return store.TopicInfo{Exists: true, ID: id, Partitions: 1, StartOffsets: []int64{0}, EndOffsets: stoppedAt.Offsets}
+}
+
+func (emptyServer) Topic(_ context.Context, name string) (store.TopicInfo, error) {
+	return topicWithID("east-" + name), nil
+}
+
+func (s emptyServer) Fetch(ctx context.Context, job *host.Job) error {
+	source, mirror := topicWithID("west-"+job.Mirror.SourceTopic), topicWithID("east-"+job.Mirror.Topic)
+	if job.Mirror.TopicID == "" { // the first check comes before the log is created
+		if err := job.CheckSource(ctx, source, store.TopicInfo{}); err != nil {
+			return err
+		}
+	}
+	if err := job.CheckSource(ctx, source, mirror); err != nil {
+		return err
+	}
+	return s.emptyPlane.Fetch(ctx, job)
+}
+
+func (emptyServer) PrefixOfSource(context.Context, *host.Job) (bool, error) { return true, nil }
+func (emptyServer) GroupActive(context.Context, *host.Job) (bool, error)    { return false, nil }
+func (emptyServer) Tasks() *host.Tasks                                      { return nil }
 
 // emptyPlane is a data plane whose duties cost nothing.
 type emptyPlane struct{ fetching func(topic string) }

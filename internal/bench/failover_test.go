@@ -58,7 +58,7 @@ type failoverWay struct {
 	measure func(b *testing.B, on failoverBackend, topics int) expense
 }
 
-var failoverWays = []failoverWay{{"bare", writeBare}, {"loop", hostedBy(loopOverWork)}}
+var failoverWays = []failoverWay{{"bare", writeBare}, {"loop", hostedBy(openLoop)}}
 
 // expense is elapsed time, and the CPU time of the process meanwhile.
 type expense struct{ elapsed, computed time.Duration }
@@ -168,8 +168,17 @@ func writeBare(b *testing.B, on failoverBackend, topics int) expense {
 	})
 }
 
-// hostFunc does the work of a cluster until ctx is done. It calls fetching when it begins to fetch a topic.
-type hostFunc func(ctx context.Context, c *store.Cluster, fetching func()) error
+// hostSetup is what the process of the cluster east is made of.
+type hostSetup struct {
+	backend kv.Backend
+	dialer  store.Dialer
+	metrics store.Metrics
+	// fetching is called when the host begins to fetch a topic.
+	fetching func()
+}
+
+// openHost opens the cluster east. run does its work until the context is done.
+type openHost func(*testing.B, hostSetup) (c *store.Cluster, run func(context.Context) error)
 
 // stops is a [store.Metrics] that closes all when the last topic has stopped.
 type stops struct {
@@ -186,7 +195,7 @@ func (s *stops) Applied(_ context.Context, _ store.RecordKind, event string) {
 }
 
 // hostedBy measures a failover in a process whose host is fetching all topics.
-func hostedBy(run hostFunc) func(*testing.B, failoverBackend, int) expense {
+func hostedBy(openEast openHost) func(*testing.B, failoverBackend, int) expense {
 	return func(b *testing.B, on failoverBackend, topics int) expense {
 		backend := on.open(b)
 		must(b, fill(b, backend, topics).Close())
@@ -194,14 +203,13 @@ func hostedBy(run hostFunc) func(*testing.B, failoverBackend, int) expense {
 		must(b, err)
 		stopped := &stops{all: make(chan struct{})}
 		stopped.left.Store(int64(topics))
-		c, err := store.New("east", backend, &store.Options{Host: "host-1", Dialer: dialer{west}, Metrics: stopped})
-		must(b, err)
+		var fetching atomic.Int64
+		c, run := openEast(b, hostSetup{backend, dialer{west}, stopped, func() { fetching.Add(1) }})
 
 		ctx, cancel := context.WithCancel(b.Context())
 		defer cancel()
-		var fetching atomic.Int64
 		ended := make(chan error, 1)
-		go func() { ended <- run(ctx, c, func() { fetching.Add(1) }) }()
+		go func() { ended <- run(ctx) }()
 		for fetching.Load() < int64(topics) && len(ended) == 0 {
 			time.Sleep(10 * time.Millisecond)
 		}
@@ -248,6 +256,12 @@ func checkWritable(b *testing.B, c *store.Cluster, topics int) {
 	if writable != topics {
 		b.Fatalf("%d of %d topics are writable", writable, topics)
 	}
+}
+
+func openLoop(b *testing.B, s hostSetup) (*store.Cluster, func(context.Context) error) {
+	c, err := store.New("east", s.backend, &store.Options{Host: "host-1", Dialer: s.dialer, Metrics: s.metrics})
+	must(b, err)
+	return c, func(ctx context.Context) error { return loopOverWork(ctx, c, s.fetching) }
 }
 
 // loopOverWork is a host without package store/host, and so without batches. It begins again after
