@@ -21,6 +21,7 @@ func TestMyBroker(t *testing.T) { rapid.Check(t, func(t *rapid.T) { checkBroker(
 func checkBroker(t *rapid.T, broker func(bool, link.MirrorStatus) bool) {
 	config := fsm.HalfConfig{Mode: link.ModeBidirectional}
 	dr := fsm.Half{Name: "dr", Config: config, State: fsm.HalfState{Health: fsm.Healthy}}
+	// Keep this name, and use no prefix: MirrorEvents creates only "orders", so another topic would stay ABSENT.
 	orders := fsm.Topic{Name: "orders", State: fsm.MirrorState{Status: fsm.Regular}}
 	isOpen := true
 
