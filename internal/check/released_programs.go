@@ -21,7 +21,7 @@ const (
 
 // commitsOfOldPrograms are the released commits that the old programs were written for. A build tag such as at1dc6ab9
 // omits the programs of other commits.
-var commitsOfOldPrograms = []string{"1dc6ab9", "850c33f"}
+var commitsOfOldPrograms = []string{"1dc6ab9", "850c33f", "7d994ebb"}
 
 // oldProgramSteps returns the steps that run the old programs: with today's packages, and with those of their commits,
 // which shows that they demand nothing new.
