@@ -39,7 +39,7 @@ var blocks = []struct {
 	{"internal/docs/SERVER.md", "changes", declarations("server/broker.go", "produce")},
 	{"internal/docs/SERVER.md", "dial", declarations("server/broker.go", "connect", "Dial")},
 	{"internal/docs/SERVER.md", "tasks", declarations("server/tasks.go", "Tasks")},
-	{"internal/docs/SERVER.md", "start", declarations("server/main.go", "start")},
+	{"internal/docs/SERVER.md", "start", declarations("server/main.go", "start", "runOrExit")},
 	{"internal/docs/SERVER.md", "formatted", declarations("../../store/boltstore/example_format_test.go", "openFormatted")},
 	{"internal/docs/SERVER.md", "hosttest", exampleBody("server/hosttest_test.go", "TestDataPlane")},
 	{"internal/docs/KAFKA.md", "tasks", declarations("migration/tasks.go", "Tasks")},
