@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"os"
 	"path"
 	"reflect"
 	"slices"
@@ -41,9 +40,7 @@ func TestPostgres(t *testing.T) {
 }
 
 func TestDeepPostgresConformance(t *testing.T) {
-	if os.Getenv(postgres.RequiredVariable) == "" {
-		t.Skip("runs in the job -deep=postgres")
-	}
+	postgres.SkipUnlessDeep(t)
 	server := startPostgres(t)
 	worktest.Run(t, func(t *testing.T, network worktest.Network) (worktest.Cluster, worktest.Cluster) {
 		return startProcesses(t, network, server.newTables(t), server.newTables(t))
