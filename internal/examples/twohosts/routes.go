@@ -52,7 +52,13 @@ func routes(clusterID string, b *broker) http.Handler {
 type topicRoute func(w http.ResponseWriter, r *http.Request, topic string) error
 
 func (serve topicRoute) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	switch err := serve(w, r, r.PathValue("topic")); {
+	topic := r.PathValue("topic")
+	if err := link.CheckTopic(topic); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+
+	switch err := serve(w, r, topic); {
 	case err == nil:
 	case errors.Is(err, errBadRequest):
 		http.Error(w, err.Error(), http.StatusBadRequest)
@@ -73,7 +79,7 @@ func (b *broker) serveCreate(w http.ResponseWriter, r *http.Request, topic strin
 	}{Partitions: 1}
 	body := json.NewDecoder(http.MaxBytesReader(w, r.Body, link.MaxBytes))
 	body.DisallowUnknownFields()
-	if err := cmp.Or(link.CheckTopic(topic), body.Decode(&request)); err != nil {
+	if err := body.Decode(&request); err != nil {
 		return fmt.Errorf("%w: %w", errBadRequest, err)
 	}
 	if request.Partitions < 1 || request.Partitions > maxPartitions {

@@ -62,6 +62,7 @@ func testTopics(c client) {
 	c.expect("GET", "orders?partition=-1", "", http.StatusNotFound, "")
 	c.expect("GET", "orders?partition=last", "", http.StatusBadRequest, "set partition")
 	c.expect("PUT", "a%20b", `{}`, http.StatusBadRequest, "")
+	c.expect("POST", "a%00/one", "", http.StatusBadRequest, "")
 	for _, body := range []string{`{"partitions":0}`, `{"partitions":10001}`, `{"config":{}}`, `{`} {
 		c.expect("PUT", "orders", body, http.StatusBadRequest, "")
 	}
