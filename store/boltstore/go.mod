@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270102094318-0714bebf5298
+	github.com/clusterlink-go/clusterlink v0.0.0-20270102143829-1f4a32a91c7a
 	go.etcd.io/bbolt v1.5.0
 )
 

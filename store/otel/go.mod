@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/otel
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270102094318-0714bebf5298
+	github.com/clusterlink-go/clusterlink v0.0.0-20270102143829-1f4a32a91c7a
 	github.com/google/go-cmp v0.7.0
 	go.opentelemetry.io/otel v1.47.0
 	go.opentelemetry.io/otel/metric v1.47.0
