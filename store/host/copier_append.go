@@ -313,7 +313,9 @@ func (k *copyCall) planAppends(ch *change, taken []arrival) ([]arrival, error) {
 		if !k.feed.copy.hasEpochs {
 			epoch = -1
 		}
-		ch.saved.WasCompacted = ch.saved.WasCompacted || a.hasGap(a.from)
+		if a.hasGap(a.from) {
+			ch.saved.WasCompacted, k.hasSeenGap = true, true
+		}
 		if p < len(k.targets) && a.endBy(k.targets[p]) && epoch != ch.saved.copiedEpoch(p, a.from) {
 			epoch = -1 // the chunk's epoch may have begun in the entries that endBy has removed
 		}

@@ -47,6 +47,8 @@ type copyMemory struct {
 	// a suspected loss: the source's first known end after the repair. It omits the partitions that are done.
 	recopyUntil map[int]int64
 	drainStart  *drainStart
+	// extraDrains counts the calls of Drain that [copyCall.repeatAfterGap] has asked for.
+	extraDrains int
 	// compared has for each partition how far the comparison of its records has come.
 	compared []partitionComparison
 }
@@ -63,6 +65,8 @@ type copyCall struct {
 	// source was requested. mustRecheck is set if another description is needed at once, because the mirror topic has
 	// just got new partitions, or because a leader has changed while records were appended.
 	hasChecked, hasAppended, mustRecheck bool
+	// hasSeenGap is set if compaction may have removed a record from a chunk of this call.
+	hasSeenGap bool
 	// targets has for each partition the offset up to which a Drain copies: the lowest readable end of the source that
 	// this call has seen. It is nil for a Fetch.
 	targets []int64
@@ -184,8 +188,8 @@ func (k *copyCall) untilNextCheck(status feedStatus) time.Duration {
 
 var errMoreToDrain = fmt.Errorf("%w: more records are to be copied", store.ErrNotYet)
 
-// Drain implements [DataPlane]. It copies up to the source's present ends. If that takes long, it returns
-// [store.ErrNotYet], and the next call goes on.
+// Drain implements [DataPlane]. It copies up to the source's present ends. If that takes long, or if compaction may
+// have replaced one of those records by a later one, it returns [store.ErrNotYet], and the next call goes on.
 func (c *Copier) Drain(ctx context.Context, job *Job) ([]int64, error) {
 	k, err := c.beginCopy(ctx, job)
 	if err != nil {
@@ -218,8 +222,10 @@ func (k *copyCall) drain(ctx context.Context) error {
 		switch {
 		case status.isClosed:
 			return ErrOvertaken
-		case !needsCheck && !status.isReading:
+		case !needsCheck && !status.isReading && status.problem != nil:
 			return status.problem
+		case !needsCheck && !status.isReading:
+			return k.repeatAfterGap()
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case period.Err() != nil && isChasing && k.hasAppended:
@@ -246,6 +252,22 @@ func (k *copyCall) drain(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// maxExtraDrains lets a promotion end even if all new records come with gaps. That is so beside a transactional producer,
+// if the source can't tell its markers from compacted records.
+const maxExtraDrains = 3
+
+// repeatAfterGap returns errMoreToDrain if a promotion has reached its targets across a gap. The source is not fenced, so
+// its cleaner may have removed that record for a newer one beyond the targets. Without the newer one, the mirror topic
+// would keep an outdated or deleted value. The next call's targets include it.
+func (k *copyCall) repeatAfterGap() error {
+	memory := &k.feed.copy
+	if !k.hasSeenGap || k.job.Mirror.State.Verb != fsm.Promoting || memory.extraDrains == maxExtraDrains {
+		return nil
+	}
+	memory.extraDrains++
+	return errMoreToDrain
 }
 
 var errOutrun = fmt.Errorf("%w: %w", Stalled(link.TaskErrorUnknown,
