@@ -28,6 +28,8 @@ var errNoAnswer = errors.New("no answer in time")
 type attempts struct {
 	s    *Store
 	made int
+	// unanswered counts the attempts that have ended with errNoAnswer.
+	unanswered int
 	// areShort is set if the waits follow the store's recent answers, to which the answer of this call then belongs.
 	areShort bool
 	// wait is the time limit of the next attempt. spared is what the limits so far lacked to Options.AttemptTimeout:
@@ -56,7 +58,7 @@ func attempt[T any](ctx context.Context, a *attempts, request func(ctx context.C
 	if a.made == a.s.maxAttempts {
 		limit += a.spared
 	}
-	if a.made == 2 && errors.Is(a.failure, errNoAnswer) && len(a.s.client.Endpoints()) > 1 {
+	if a.unanswered == 1 && len(a.s.client.Endpoints()) > 1 {
 		request = twice(request)
 	}
 	trying, cancel := context.WithTimeout(ctx, limit)
@@ -80,6 +82,7 @@ func attempt[T any](ctx context.Context, a *attempts, request func(ctx context.C
 	}
 
 	if errors.Is(err, errNoAnswer) {
+		a.unanswered++
 		a.wait = min(2*a.wait, a.s.attemptTimeout)
 	}
 	a.failure = err

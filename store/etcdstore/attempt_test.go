@@ -7,9 +7,11 @@ import (
 	"iter"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
@@ -83,6 +85,44 @@ func TestCallsPassAStalledMemberInTime(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A member that lags behind rejects some requests at once, and leaves others unanswered.
+func TestTwoMembersAreAskedAfterSilenceDespiteRejections(t *testing.T) {
+	for _, outcomes := range [][]string{
+		{"silent", "silent"},
+		{"rejected", "silent", "silent"},
+		{"silent", "rejected", "rejected", "silent"},
+	} {
+		t.Run(strings.Join(outcomes, ","), func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
+				c := newFakeCluster(t, 3, nil)
+				c.client.KV = &scriptedReads{KV: c.client.KV, outcomes: outcomes}
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second) // too short to wait out two silences
+				defer cancel()
+				_, err := c.Get(ctx, "k")
+				must(t, err)
+			})
+		})
+	}
+}
+
+// scriptedReads gives its first reads these outcomes, and answers the others.
+type scriptedReads struct {
+	clientv3.KV
+	outcomes []string
+	made     atomic.Int64
+}
+
+func (r *scriptedReads) Get(ctx context.Context, key string, opts ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	switch n := int(r.made.Add(1)); {
+	case n > len(r.outcomes):
+		return r.KV.Get(ctx, key, opts...)
+	case r.outcomes[n-1] == "rejected":
+		return nil, rpctypes.ErrNoLeader
+	}
+	<-ctx.Done()
+	return nil, ctx.Err()
 }
 
 func TestAttemptsFollowASlowServer(t *testing.T) {

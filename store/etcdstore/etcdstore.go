@@ -53,8 +53,8 @@ type Options struct {
 	// waits four times as long as recent answers took, and at least half a second; further ones
 	// wait longer. A call without any answer lasts MaxAttempts times AttemptTimeout.
 	AttemptTimeout time.Duration
-	// MaxAttempts is how often a request is sent; 0 means 20. If the first attempt gets no answer,
-	// the second goes to two servers.
+	// MaxAttempts is how often a request is sent; 0 means 20. After the first attempt that gets no
+	// answer, each attempt goes to two servers, until another one gets none.
 	MaxAttempts int
 	// Patience is how long Commit continues to ask whether a transaction was applied after
 	// its context is done or its attempts are used up; 0 means 2 seconds, and a negative
