@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"os"
 	"sync"
@@ -44,16 +45,26 @@ func (emptyServer) Topic(_ context.Context, name string) (store.TopicInfo, error
 }
 
 func (s emptyServer) Fetch(ctx context.Context, job *host.Job) error {
+	switch err := checkEmptySource(ctx, job); {
+	case errors.Is(err, host.ErrOvertaken):
+		// The first checks of a topic store its ids. Wait for the job that follows: the host would repeat this one until
+		// then, which makes the unmeasured start of 100 000 new topics very slow.
+		job.Waker()
+		return nil
+	case err != nil:
+		return err
+	}
+	return s.emptyPlane.Fetch(ctx, job)
+}
+
+func checkEmptySource(ctx context.Context, job *host.Job) error {
 	source, mirror := topicWithID("west-"+job.Mirror.SourceTopic), topicWithID("east-"+job.Mirror.Topic)
 	if job.Mirror.TopicID == "" { // the first check comes before the log is created
 		if err := job.CheckSource(ctx, source, store.TopicInfo{}); err != nil {
 			return err
 		}
 	}
-	if err := job.CheckSource(ctx, source, mirror); err != nil {
-		return err
-	}
-	return s.emptyPlane.Fetch(ctx, job)
+	return job.CheckSource(ctx, source, mirror)
 }
 
 func (emptyServer) PrefixOfSource(context.Context, *host.Job) (bool, error) { return true, nil }
