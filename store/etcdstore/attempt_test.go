@@ -87,7 +87,7 @@ func TestCallsPassAStalledMemberInTime(t *testing.T) {
 	}
 }
 
-// A member that lags behind rejects some requests at once, and leaves others unanswered.
+// An etcd member with a slow network to its leader can return "no leader" at once, or let a request time out.
 func TestTwoMembersAreAskedAfterSilenceDespiteRejections(t *testing.T) {
 	for _, outcomes := range [][]string{
 		{"silent", "silent"},

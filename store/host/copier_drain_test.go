@@ -35,10 +35,10 @@ func promoteBesideCleaner(t *testing.T, missed string, rewrites int64) (last str
 	east.change("t", func(t *fakeplane.Topic) { t.Tombstones = 24 * time.Hour })
 	west.createMirrors("t")
 	west.awaitEnd("t", 0, 1, time.Minute)
-	time.Sleep(time.Minute)
+	time.Sleep(time.Minute) // virtual time, until the topic is idle
 
 	west.alter(link.Pause, "t")
-	time.Sleep(time.Second)
+	time.Sleep(time.Second) // the host stops reading the source
 	east.produce("t", 0, missed, "other=1")
 	left.Store(rewrites)
 	west.alter(link.Promote, "t")
