@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
 // The long jobs.
@@ -43,9 +45,11 @@ func (g *gate) deepSteps() []step {
 		return []step{{"deep-fuzz", fmt.Sprintf("every fuzz target, for %s together", deepTimeout), long.fuzz}}
 	case "soak":
 		long := *g
-		long.env = slices.Concat(g.env, []string{"RAPID_CHECKS=" + strconv.Itoa(soakChecks), "FSM_SOAK_STEPS=" + strconv.Itoa(soakSteps)})
+		long.env = slices.Concat(g.env, []string{
+			"RAPID_CHECKS=" + strconv.Itoa(soakChecks), "FSM_SOAK_STEPS=" + strconv.Itoa(soakSteps), testsize.SoakVariable + "=1",
+		})
 		return []step{
-			{"deep-soak", fmt.Sprintf("every property %d times, and %d steps of the mirror machine, compared with a simple model", soakChecks, soakSteps), long.long("./...")},
+			{"deep-soak", fmt.Sprintf("every property %d times, or less often if it is slow, and %d steps of the mirror machine, compared with a simple model", soakChecks, soakSteps), long.long("./...")},
 			{"deep-soak/examples", "the same for the properties of the control plane and of the README", long.longIn(examplesModule, nil, "./controlplane", "./readme")},
 			{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")},
 		}

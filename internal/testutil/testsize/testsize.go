@@ -1,5 +1,5 @@
 // Package testsize lets a slow test have two sizes: a quick one for go test, and the full one for the long jobs.
-// The job nightly finds the tests that use this package, and runs them.
+// The job nightly finds the tests that use this package, and runs them. A slow property has a third size, for the job soak.
 package testsize
 
 import (
@@ -13,6 +13,9 @@ import (
 
 // Variable is the environment variable that chooses the full size, if it is 1.
 const Variable = "CLUSTERLINK_FULL_SIZE"
+
+// SoakVariable is the environment variable that the job soak sets to 1.
+const SoakVariable = "CLUSTERLINK_SOAK"
 
 // Full reports whether tests have their full size.
 func Full() bool { return os.Getenv(Variable) == "1" }
@@ -48,7 +51,20 @@ func Checks(tb testing.TB, n int) {
 	if Full() || os.Getenv("RAPID_CHECKS") != "" || slices.ContainsFunc(os.Args, setsChecks) {
 		return
 	}
+	limitChecks(tb, n)
+}
 
+// Soak lets rapid draw at most n cases for each property in the job soak, until the test ends. It is for properties
+// that need more than about 20 s of CPU time for that job's 20 000 cases. No other test may run at the same time.
+func Soak(tb testing.TB, n int) {
+	tb.Helper()
+	if os.Getenv(SoakVariable) == "1" {
+		limitChecks(tb, n)
+	}
+}
+
+func limitChecks(tb testing.TB, n int) {
+	tb.Helper()
 	checks := flag.Lookup("rapid.checks").Value
 	set := func(n int) {
 		if err := checks.Set(strconv.Itoa(n)); err != nil {

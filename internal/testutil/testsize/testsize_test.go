@@ -53,3 +53,31 @@ func TestSizes(t *testing.T) {
 		t.Errorf("later tests draw %s cases", checks.Value)
 	}
 }
+
+func TestSoak(t *testing.T) {
+	if os.Getenv("RAPID_CHECKS") != "" {
+		t.Skip("the environment sets the number of checks")
+	}
+	for name, tc := range map[string]struct {
+		variable            string
+		limit, drawn, short int
+	}{
+		"in another job":       {variable: "", limit: 10, drawn: 100, short: 20},
+		"in the job soak":      {variable: "1", limit: 10, drawn: 10, short: 2},
+		"with a greater limit": {variable: "1", limit: 500, drawn: 100, short: 20},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv(SoakVariable, tc.variable)
+			Soak(t, tc.limit)
+
+			drawn, want := 0, tc.drawn
+			if testing.Short() {
+				want = tc.short
+			}
+			rapid.Check(t, func(*rapid.T) { drawn++ })
+			if drawn != want {
+				t.Errorf("%d cases, want %d", drawn, want)
+			}
+		})
+	}
+}
