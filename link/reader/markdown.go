@@ -340,4 +340,5 @@ func (f *found) definitionBlock(b block) {
 		inner.operations[i].relocated(b.Origin)
 	}
 	f.operations = append(f.operations, inner.operations...)
+	f.deletions = append(f.deletions, inner.deletions...)
 }

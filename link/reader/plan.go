@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -68,7 +69,7 @@ func (f *found) resources(list []*document.Node, configuration *configuredModule
 			before, after := change.Get("before"), change.Get("after")
 			fillUnknown(after, unknownAfter(r, configuration), r.Get("address").String())
 			if before != nil && deletes(change) { // and may create it again
-				f.deleteTopic(before, stopped[r.Get("address").String()] || isStopped(before))
+				f.deleteTopic(change, stopped[r.Get("address").String()] || isStopped(before))
 				before = nil
 			}
 			if after != nil {
@@ -102,7 +103,8 @@ func isStopped(values *document.Node) bool {
 }
 
 // deleteTopic adds the deletion of a mirror topic's resource, for which the provider deletes the topic.
-func (f *found) deleteTopic(before *document.Node, stopped bool) {
+func (f *found) deleteTopic(change *document.Node, stopped bool) {
+	before := change.Get("before")
 	o := mirrorOperations(before, nil)[0]
 	if stopped {
 		o.Findings = []link.Finding{{
@@ -111,6 +113,22 @@ func (f *found) deleteTopic(before *document.Node, stopped bool) {
 		}}
 	}
 	f.operations = append(f.operations, o)
+
+	source := before.Get("source_kafka_topic").First().Get("topic_name").String()
+	f.deletions = append(f.deletions, deletion.Planned{
+		Cluster: o.LocalCluster, Link: o.Link, Topic: cmp.Or(o.Topic, source), SourceTopic: source,
+		Replaced: change.Get("after") != nil, Stopped: stopped,
+	})
+}
+
+// linkDeletion returns the link that a change deletes.
+func linkDeletion(change *document.Node) deletion.Planned {
+	before := change.Get("before")
+	other, own := clusterBlocks(link.Mode(before.Get("link_mode").String()))
+	return deletion.Planned{
+		Cluster: before.Get(own).First().Get("id").String(), OtherCluster: before.Get(other).First().Get("id").String(),
+		Link: before.Get("link_name").String(), Replaced: change.Get("after") != nil,
+	}
 }
 
 // deletes reports whether a planned change deletes the object, possibly to create it again. Terraform can also forget it.
@@ -125,7 +143,11 @@ func deletes(change *document.Node) bool {
 // linkChange reads the planned change of a link.
 func (f *found) linkChange(change *document.Node) {
 	before, after := change.Get("before"), change.Get("after")
-	if after == nil && before != nil && deletes(change) {
+	isDeleted := before != nil && deletes(change)
+	if isDeleted {
+		f.deletions = append(f.deletions, linkDeletion(change))
+	}
+	if isDeleted && after == nil {
 		o := newOperation(link.OpDeleteLink, before.At)
 		o.context.Declared = true
 		o.link(before.Get("link_name").String(), before.Get("link_name").Place())
@@ -135,9 +157,9 @@ func (f *found) linkChange(change *document.Node) {
 	if !f.link(after, provider{}, true) {
 		return
 	}
-	if item := &f.items[len(f.items)-1]; before != nil && !deletes(change) {
+	if item := &f.items[len(f.items)-1]; !isDeleted {
 		item.refused(before.Get("config"), after.Get("config"))
-	} else if before != nil {
+	} else {
 		item.addFinding(link.Finding{
 			Code: codes.LinkDeleted, Offset: after.At,
 			Detail: "the plan deletes the link and creates it again, because it changes " + strings.Join(replaced(change, before, after), " and ") + ": its mirror topics stop",

@@ -282,7 +282,7 @@ func (p *planner) reportUnwanted(item *reader.Item, existing []link.LinkConfigDa
 		}
 	}
 	if len(unwanted) > 0 && item.Unknown() == "" {
-		p.add(codeNotDefined, validate.SeverityInfo, item.Name, "", "configs of the link that are not in its definition stay as they are: "+strings.Join(unwanted, ", "), "")
+		p.reportStays(item.Name, "", "configs of the link that are not in its definition stay as they are: "+strings.Join(unwanted, ", "))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/listing"
@@ -30,6 +31,8 @@ type definitions struct {
 	mirrors []*wantedMirror
 	// updates are the commands that change the configs of a link.
 	updates []*reader.Operation
+	// deletions are the links and mirror topics that a plan of Terraform deletes.
+	deletions deletion.List
 	// unnamed is set if there is also a link whose name is unknown.
 	unnamed bool
 	// unnamedIsPartlyRead is set if the configs of such a link were not all read.
@@ -84,6 +87,7 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 			p.readLink(d, &item)
 		}
 		p.readOperations(d, f.Operations)
+		d.deletions = append(d.deletions, deletion.In(f)...)
 	}
 	slices.SortStableFunc(d.links, func(a, b *reader.Item) int { return cmp.Compare(creationRank(a), creationRank(b)) })
 	return d
@@ -335,7 +339,9 @@ func (p *planner) readOperations(d *definitions, operations []reader.Operation) 
 
 // planDefinitions adds the steps that lead to the definitions that are for the listed cluster.
 func (p *planner) planDefinitions(all *definitions) {
-	d := p.tie(all)
+	l := p.newLocator(p.claimsOf(all))
+	d := l.tie(all)
+	p.deleted = l.reportDeletions(all.deletions)
 	p.creationWaitsFor = map[string]string{}
 	p.partlyRead = p.partlyReadLinks(all, d)
 	prefixes := map[string]string{}
@@ -374,7 +380,9 @@ func (p *planner) planDefinitions(all *definitions) {
 	}
 	p.planMirrors(d.mirrors, prefixes, blocked)
 
-	if len(all.links) == 0 || all.unnamed {
+	deletesLink := slices.ContainsFunc(all.deletions, func(d deletion.Planned) bool { return d.Topic == "" })
+	isAboutLinks := len(all.links) > 0 || deletesLink
+	if !isAboutLinks || all.unnamed {
 		return
 	}
 	defined := map[string]bool{}
@@ -386,8 +394,15 @@ func (p *planner) planDefinitions(all *definitions) {
 	}
 	for i := range p.l.Links {
 		if name := p.l.Links[i].LinkName; name != "" && !defined[name] && p.selectsLink(name) {
-			p.add(codeNotDefined, validate.SeverityInfo, name, "", "the link is in no definition, and stays as it is", "")
+			p.reportStays(name, "", "the link is in no definition, and stays as it is")
 		}
+	}
+}
+
+// reportStays adds the remark that no step changes a link or a mirror topic, unless a plan of Terraform deletes it.
+func (p *planner) reportStays(linkName, topic, text string) {
+	if !p.deleted[linkTopic{linkName, topic}] {
+		p.add(codeNotDefined, validate.SeverityInfo, linkName, topic, text, "")
 	}
 }
 
@@ -487,7 +502,7 @@ func (p *planner) planWantedMirror(w *wantedMirror, listed *link.MirrorData) {
 			p.checkLater(m)
 		}
 	case m.goal == fsm.Goal(link.MirrorActive) && stored != fsm.Absent && stored != link.MirrorPaused:
-		p.add(codeNotDefined, validate.SeverityInfo, m.link, m.topic, "the mirror topic stays "+cmp.Or(string(m.status), "in its unknown status")+": the definition sets no status", "")
+		p.reportStays(m.link, m.topic, "the mirror topic stays "+cmp.Or(string(m.status), "in its unknown status")+": the definition sets no status")
 	case stored != fsm.Absent:
 		p.planTopic(m)
 	case p.checkMirrorSettings(m):

@@ -136,6 +136,6 @@ var findingCodes = []Code{
 	{string(codeNotDefined), ofFinding, "a link, config or status is in no definition, and stays as it is", "Add it to a definition, or change it yourself.", ownRule},
 	{string(codeNotCompared), ofFinding, "a wanted value is not compared, because listings hide it or Terraform ignores it", "Set it yourself if it has changed.", ownRule},
 	{string(codeUnresolved), ofFinding, "a definition has an expression instead of a value, or a part that was not read", "Fill in the values; for Terraform, pass the output of terraform show -json for a plan.", ownRule},
-	{string(codeNotApplied), ofFinding, "arguments or other files might change a definition", cureNotApplied, ownRule},
+	{string(codeNotApplied), ofFinding, "arguments or other files might change a definition, or a plan of Terraform deletes a link or a mirror topic", "For a deletion, read Terraform's own output before you apply its plan. Otherwise pass " + finishedDefinition, ownRule},
 	{string(codeInvalid), ofFinding, "a wanted value would be rejected, or the tool can't send it", "Correct it: linkctl check shows all problems of a definition.", ownRule},
 }

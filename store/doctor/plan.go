@@ -60,7 +60,8 @@ type Options struct {
 // steps deletes or truncates a topic. A definition has no steps if it may be for another cluster, and neither has a value
 // that is unresolved or invalid. If a part of a link's configs was not read, no step sets a config of that link or creates
 // one of its mirror topics, and a finding reports an error. A definition with a [reader.Context.ChangedBy] has no steps
-// either. One warning names each [reader.Context.NotApplied], and removes no step. To plan as linkctl does, read the
+// either. One warning names each [reader.Context.NotApplied], and removes no step. Each link and mirror topic that a
+// plan of Terraform deletes or replaces on the listed cluster gets a warning too. To plan as linkctl does, read the
 // definitions with a [reader.Folder], and call [reader.Folder.MarkKustomized] and [reader.MarkOverlays].
 //
 // The steps for the goal come topic by topic; in an outage the goal is that the topics are writable. A step of a link
@@ -141,6 +142,8 @@ type planner struct {
 	partlyRead map[string]bool
 	// terraformPlanHasHole is set if the definition of such a link is from a plan of Terraform.
 	terraformPlanHasHole bool
+	// deleted has the links, without a topic, and the mirror topics that a plan of Terraform may delete.
+	deleted map[linkTopic]bool
 	// recognizable has the selected topics of each link whose id no listing has. A script recognizes the right cluster
 	// by them. It is nil until it is needed.
 	recognizable map[string]*listedTopics

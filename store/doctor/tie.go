@@ -98,6 +98,7 @@ func (p *planner) leadsElsewhere(c claim) bool {
 // locator decides which claims are about the listed cluster.
 type locator struct {
 	*planner
+	claims []claim
 	// home is the id in the files that a listing without an id is assumed to be of; it is empty if there is none.
 	home string
 	// isGuess is set if home is an expression or an address instead, for [Options.OnlyCompare].
@@ -110,7 +111,7 @@ type locator struct {
 // if none is defined, the only one at all. The commands name that id, so they reach no other cluster. An expression or an
 // address could be any cluster, and is assumed to be the listed one only for a comparison.
 func (p *planner) newLocator(claims []claim) *locator {
-	l := &locator{planner: p, elsewhere: map[string]bool{}}
+	l := &locator{planner: p, claims: claims, elsewhere: map[string]bool{}}
 	for _, c := range claims {
 		if c.local != "" && p.matchIDs(c) == identity.Different {
 			l.elsewhere[c.local] = true
@@ -159,8 +160,8 @@ func (l *locator) locate(c claim) identity.Match {
 
 const cureOnlyOneCluster = "Pass only the definitions of the listed cluster, or give them the ids of their clusters and add --cluster. For Kustomize, pass the output of kustomize build."
 
-// tie returns the selected definitions that are about the listed cluster, and reports the others.
-func (p *planner) tie(all *definitions) *definitions {
+// claimsOf returns the claim of each link, and then that of each mirror topic.
+func (p *planner) claimsOf(all *definitions) []claim {
 	var claims []claim
 	for _, item := range all.links {
 		claims = append(claims, claim{item.LocalCluster, item.Name, clusterOf(p.remoteOf(item))})
@@ -168,8 +169,13 @@ func (p *planner) tie(all *definitions) *definitions {
 	for _, m := range all.mirrors {
 		claims = append(claims, claim{local: m.cluster, link: m.link})
 	}
-	l := p.newLocator(claims)
+	return claims
+}
 
+// tie returns the selected definitions that are about the listed cluster, and reports the others. The locator must have
+// the claims of these definitions.
+func (l *locator) tie(all *definitions) *definitions {
+	claims := l.claims
 	halves, here := map[string]int{}, map[string]int{} // the numbers of definitions of each link
 	for _, c := range claims[:len(all.links)] {
 		halves[c.link]++
@@ -178,12 +184,12 @@ func (p *planner) tie(all *definitions) *definitions {
 		}
 	}
 
-	l.reportGuess(claims)
+	l.reportGuess()
 
 	tied, isTied := &definitions{}, map[*reader.Item]bool{}
 	usable := map[string]bool{}
 	for i, item := range all.links {
-		if p.selectsLink(item.Name) && l.tieLink(claims[i], here[item.Name]) {
+		if l.selectsLink(item.Name) && l.tieLink(claims[i], here[item.Name]) {
 			tied.links = append(tied.links, item)
 			isTied[item], usable[item.Name] = true, true
 		}
@@ -194,11 +200,11 @@ func (p *planner) tie(all *definitions) *definitions {
 		switch {
 		case m.owner != nil && isTied[m.owner]:
 			tied.mirrors = append(tied.mirrors, m)
-		case m.owner != nil, !p.selectsLink(m.link) && m.link != "":
+		case m.owner != nil, !l.selectsLink(m.link) && m.link != "":
 		case match != identity.Same:
 			l.reportUntied(c, m.topic, match)
 		case m.cluster == "" && (halves[m.link] > 1 || halves[m.link] == 1 && !usable[m.link]):
-			p.add(codeWhichCluster, validate.SeverityError, m.link, m.topic, "the definition names no cluster, and its link is also defined for another one", cureOnlyOneCluster)
+			l.add(codeWhichCluster, validate.SeverityError, m.link, m.topic, "the definition names no cluster, and its link is also defined for another one", cureOnlyOneCluster)
 		case here[m.link] > 0 && !usable[m.link]: // the finding about its link says why
 		default:
 			tied.mirrors = append(tied.mirrors, m)
@@ -208,8 +214,8 @@ func (p *planner) tie(all *definitions) *definitions {
 }
 
 // reportGuess warns that the claims for an expression or an address are compared, and keeps their steps from getting commands.
-func (l *locator) reportGuess(claims []claim) {
-	for _, c := range claims {
+func (l *locator) reportGuess() {
+	for _, c := range l.claims {
 		if !l.isGuess || c.local != l.home || !l.selectsLink(c.link) && c.link != "" {
 			continue
 		}

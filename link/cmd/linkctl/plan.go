@@ -237,9 +237,9 @@ func (e *env) reportWay(format string, w *way, goal fsm.Goal, o *doctor.Options)
 		e.print("nothing to count: no topic needs a truncation")
 	case len(w.findings) > 0 && format == formatCommands:
 		e.print("# nothing to do, as far as the listings show")
-		for _, f := range w.findings {
+		for _, f := range combine(w.findings) {
 			if f.Code == "wanted-not-applied" {
-				e.print("# WARNING: " + clean(f.Text))
+				e.print("# WARNING: " + clean(about(f.Link, f.Topic)+f.Text))
 			}
 		}
 	case len(w.findings) > 0:

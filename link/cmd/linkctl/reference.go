@@ -103,6 +103,8 @@ ACLs:
 const comparisonReference = `
 Comparing definitions with existing links:
   - A config, link or mirror topic that the definitions lack stays unchanged.
+  - A link or mirror topic that a plan of Terraform deletes or replaces on the listed cluster
+    gets a warning, which changes no exit code. No step deletes it.
   - If a part of a link's configs was not read, no step sets a config of that link or
     creates one of its mirror topics, and the exit code is 1. The unread part may override
     the rest. linkctl check shows which part it is. Existing topics still get their verbs.

@@ -1,0 +1,25 @@
+// Package deletion passes the links and mirror topics that a plan of Terraform deletes from package reader to package
+// doctor, without adding a name to the API of either.
+package deletion
+
+// Planned is a link or a mirror topic that a plan deletes, with the names and ids that it has before the plan is applied.
+// A name or an id is empty if the plan lacks it.
+type Planned struct {
+	// Cluster has the link or the topic. OtherCluster is at the other end of a link, and is empty for a topic.
+	Cluster, OtherCluster string
+	Link                  string
+	// Topic and SourceTopic are empty for a link.
+	Topic, SourceTopic string
+	// Replaced is set if the resource gets a new link or topic, which may have another name or cluster.
+	Replaced bool
+	// Stopped is set for a topic that was promoted or failed over.
+	Stopped bool
+}
+
+// List has the deletions of a file, in order. A reader.File embeds it under an unexported name.
+type List []Planned
+
+func (l List) list() List { return l }
+
+// In returns the list that a file embeds. It must not be changed.
+func In(file interface{ list() List }) List { return file.list() }
