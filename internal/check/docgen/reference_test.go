@@ -90,16 +90,70 @@ func mirrorKeys(*testing.T) string {
 	return wrapProse(b.String())
 }
 
+// ruleFamilies are the headings in the index of the rules. A family begins at its first code, and ends before the next
+// family, in the order of validate.Rules.
+var ruleFamilies = []struct {
+	first   link.Code
+	heading string
+}{
+	{"malformed-empty", "Documents and files"},
+	{"link-name-invalid", "Names and ids"},
+	{"unknown-link-mode", "Modes"},
+	{"unknown-key", "Config keys"},
+	{"value-not-boolean", "Values"},
+	{"bootstrap-missing", "Addresses and connections"},
+	{"provider-without-class", "Config providers"},
+	{"sasl-mechanism-empty", "Logins"},
+	{"jaas-empty", "JAAS values"},
+	{"keystore-incomplete", "Certificates and stores"},
+	{"sync-without-filter", "Syncs"},
+	{"filter-not-json", "Filters"},
+	{"cluster-without-links", "Editions"},
+	{"half-alone", "Pairs"},
+	{"change-nothing", "Changes of configs"},
+	{"delete-live-mirrors", "Deleting a link"},
+	{"mirror-on-source-half", "Creating a mirror topic"},
+	{"verb-unknown", "Verbs for mirror topics"},
+	{"graph-self-link", "Several links"},
+	{"operation-on-unknown-link", "Scripts, tools and releases"},
+	{"kafka-mirror-name", "Cluster mirrors of Apache Kafka"},
+}
+
+// ruleIndex lists the families, and has a table of rules for each.
+func ruleIndex(t *testing.T, all []validate.Rule) string {
+	t.Helper()
+	var contents, tables strings.Builder
+	remaining := ruleFamilies
+	for _, r := range all {
+		if len(remaining) > 0 && remaining[0].first == r.Code {
+			heading := remaining[0].heading
+			remaining = remaining[1:]
+			fmt.Fprintf(&contents, "- [%s](#%s)\n", heading, anchors("## " + heading)[0])
+			fmt.Fprintf(&tables, "\n## %s\n\n| code | severity | what is wrong | confidence |\n|---|---|---|---|\n", heading)
+		}
+		if tables.Len() == 0 {
+			t.Fatalf("the first rule, %s, does not begin the first family", r.Code)
+		}
+		fmt.Fprintf(&tables, "| [`%s`](#%s) | %s | %s | %s |\n", r.Code, r.Code, r.Severity, cell(r.Title), r.Confidence)
+	}
+
+	if len(remaining) > 0 {
+		t.Fatalf("the family %q begins at %s, which is no rule after the previous family", remaining[0].heading, remaining[0].first)
+	}
+	return contents.String() + tables.String()
+}
+
 // rules is the reference of the rules: what each finds, why, and the cure.
 func rules(t *testing.T) string {
 	var b strings.Builder
 	all := validate.Rules()
 	fmt.Fprintf(&b, "# Rules\n\n%d rules. An *error* is something that the service, or Apache Kafka's own parser, rejects. A *warning* is\n"+
 		"something that it accepts, but that will probably cause trouble. An *info* is a remark. Each rule has an example that\n"+
-		"breaks it. [SOURCES.md](../fsm/SOURCES.md) explains the confidence, and lists the documents that are cited.\n\n| code | severity | what is wrong | confidence |\n|---|---|---|---|\n", len(all))
-	for _, r := range all {
-		fmt.Fprintf(&b, "| [`%s`](#%s) | %s | %s | %s |\n", r.Code, r.Code, r.Severity, cell(r.Title), r.Confidence)
-	}
+		"breaks it. [SOURCES.md](../fsm/SOURCES.md) explains the confidence, and lists the documents that are cited.\n"+
+		"[Link modes and pairs](README.md) shows valid links.\n\n", len(all))
+	b.WriteString(ruleIndex(t, all))
+
+	b.WriteString("\n# The rules in detail\n")
 	for _, r := range all {
 		cure := r.Cure
 		if cure == "" {
