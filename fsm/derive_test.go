@@ -71,6 +71,7 @@ func TestDeriveTaskFacts(t *testing.T) {
 		"filters":     {link.TaskAutoCreateMirror, []string{"auto.create.mirror.topics.filters", "{}"}, fsm.Filtered},
 		"always on":   {link.TaskTopicConfigsSync, nil, fsm.Enabled | fsm.Filtered},
 		"source half": {link.TaskTopicConfigsSync, []string{"link.mode", "SOURCE"}, 0},
+		"source ACLs": {link.TaskACLSync, []string{"link.mode", "SOURCE", "acl.sync.enable", "true"}, 0},
 		"unknown":     {"Newer", nil, 0},
 	} {
 		if got := fsm.DeriveTaskFacts(c.task, link.NewCreateRequest(c.configs...).Configs); got != c.want {
@@ -89,6 +90,15 @@ func TestNeedsLink(t *testing.T) {
 	}
 	if !(fsm.MirrorState{Status: "STOPPED", PeerWaits: true}).NeedsLink() {
 		t.Error("a stop that the peer does not know leaves the link unused")
+	}
+}
+
+func TestInterrupted(t *testing.T) {
+	for status, want := range map[link.MirrorStatus]bool{"FAILED": true, "PENDING_STOPPED": true, "STOPPED": false} {
+		s := fsm.MirrorState{Status: status, Error: link.MirrorIllegalState, Transition: link.TaskInvalidRequest}
+		if got := s.Interrupted(); got != want {
+			t.Errorf("%s with the error of an interrupted restore: %t, want %t", status, got, want)
+		}
 	}
 }
 
@@ -133,6 +143,8 @@ func TestDeriveMirrorEvent(t *testing.T) {
 		"create on a source half": {state: absent, event: "create", config: configOf("link.mode", "SOURCE"), seen: answer(regular), code: "source-half"},
 		"create without prefix":   {state: absent, event: "create", config: configOf("cluster.link.prefix", "e."), seen: answer(regular), code: "topic-renaming"},
 		"create with prefix":      {state: absent, event: "create", config: configOf("cluster.link.prefix", "e."), seen: answer(regular, func(o *fsm.Observation) { o.Topic = "e.t" }), want: active},
+		"create, another prefix":  {state: absent, event: "create", config: configOf("cluster.link.prefix", "e."), seen: answer(regular, func(o *fsm.Observation) { o.Topic = "w.t" }), code: "topic-renaming"},
+		"create, another name":    {state: absent, event: "create", seen: answer(regular, func(o *fsm.Observation) { o.Topic = "u" }), code: "topic-renaming"},
 		"create a cycle":          {state: absent, event: "create", seen: answer(active), code: "two-cycle"},
 		"cycle over another link": {state: absent, event: "create", seen: answer(state{}), code: "two-cycle"},
 		"create a chain":          {state: absent, event: "create", seen: answer(active, func(o *fsm.Observation) { o.Peer.MirrorsAnother = true }), want: active},
@@ -141,6 +153,7 @@ func TestDeriveMirrorEvent(t *testing.T) {
 		"reverse one way":        {state: active, event: "reverse-and-start-mirror", config: configOf(), seen: answer(regular), code: "not-bidirectional"},
 		"reverse without a half": {state: active, event: "reverse-and-start-mirror", config: twoWay, seen: answer(regular, func(o *fsm.Observation) { o.Peer.Half = fsm.HalfConfig{} }), code: "not-bidirectional"},
 		"reverse, prefix there":  {state: active, event: "reverse-and-start-mirror", config: twoWay, seen: answer(regular, func(o *fsm.Observation) { o.Peer.Half.Prefix = "w." }), code: "prefixed-link"},
+		"reverse, prefix here":   {state: active, event: "reverse-and-start-mirror", config: configOf("link.mode", "BIDIRECTIONAL", "cluster.link.prefix", "e."), seen: answer(regular), code: "prefixed-link"},
 		"reverse without answer": {state: active, event: "reverse-and-start-mirror", config: twoWay, code: "peer-unreachable"},
 		"reverse another link's": {state: active, event: "reverse-and-start-mirror", config: twoWay, seen: answer(state{}), code: "peer-not-writable"},
 
@@ -181,6 +194,38 @@ func TestDeriveMirrorEvent(t *testing.T) {
 			}
 			if byTable := fsm.Mirror().Next(fsm.State(c.state.Status), e.Name, fsm.MirrorFacts(c.state, e, fsm.SafePolicy())); byTable != v {
 				t.Errorf("the table says %+v under MirrorFacts, the step %+v", byTable, v)
+			}
+		})
+	}
+}
+
+// A rejection names each fact that is in the way, and a table of a user may ask for it. So a fact must be true where it is
+// set, also if it does not decide the event.
+func TestDerivedFactsAreTrue(t *testing.T) {
+	type state = fsm.MirrorState
+	var (
+		reversing = state{Status: "PENDING_STOPPED", Verb: fsm.ReversingToStart, Attempt: 2, Transition: link.TaskConsumerGroupInUse}
+		promoting = state{Status: "PENDING_STOPPED", Verb: fsm.Promoting, Transition: link.TaskConsumerGroupInUse}
+		reversed  = state{Status: "STOPPED", Cause: fsm.Reversed, Sequence: 2, Attempt: 2, StopOffsets: []int64{7}}
+	)
+	for name, c := range map[string]struct {
+		state, peer state
+		fact        fsm.Facts
+		want        bool
+	}{
+		"a reversal waits":        {reversing, stored(fsm.Regular), fsm.Stalled, true},
+		"a promotion waits":       {promoting, stored(fsm.Regular), fsm.Stalled, false},
+		"this reversal's fence":   {reversing, state{Status: "PENDING_MIRROR", Attempt: 2}, fsm.PeerReadOnly, true},
+		"an earlier fence":        {reversing, state{Status: "PENDING_MIRROR", Attempt: 1}, fsm.PeerReadOnly, false},
+		"a source that mirrors":   {stored(fsm.Absent), stored("ACTIVE"), fsm.PeerMirrors, true},
+		"no source":               {stored(fsm.Absent), stored(fsm.Absent), fsm.PeerMirrors, false},
+		"records, withdrawn":      {withdrawnAt(7), stoppedWith(2), fsm.WrittenAgain, true},
+		"records after a reverse": {reversed, state{Status: "ACTIVE", Sequence: 2, Attempt: 2}, fsm.WrittenAgain, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			seen := answer(c.peer, func(o *fsm.Observation) { o.EndOffsets = []int64{8} })
+			if facts := fsm.DeriveMirrorEvent(fsm.MirrorEvent{}, c.state, working, twoWay, seen).Facts; facts.Has(c.fact) != c.want {
+				t.Errorf("the facts are %s, want %s to be %t", facts, c.fact, c.want)
 			}
 		})
 	}

@@ -64,7 +64,7 @@ func (h Half) Fire(t Topic, e MirrorEvent, seen Observation) (Topic, error) {
 	switch {
 	case !h.State.Exists() && e.Name != EventDeleteTopic:
 		return t, rejectionFor(&t, e.Name, codes.NoSuchLink)
-	case h.State.Exists() && t.belongsToOther(h.Name) && e.Name == EventCreate:
+	case t.belongsToOther(h.Name) && e.Name == EventCreate:
 		return t, rejectionFor(&t, e.Name, codes.TopicExists, reasonOtherLink)
 	case h.State.Exists() && t.belongsToOther(h.Name):
 		return t, rejectionFor(&t, e.Name, codes.NotAMirror, reasonOtherLink)

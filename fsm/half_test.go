@@ -65,27 +65,112 @@ func TestHalfNamesTheCause(t *testing.T) {
 		change func(topic, input)
 		want   string
 	}{
-		"an empty observation": {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen = fsm.Observation{} }, "Observation.SourceTopic is not set"},
-		"no name":              {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "" }, "Topic.Name is not set"},
-		"another name":         {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "sales" }, "topic-renaming"},
-		"no answer":            {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable"},
-		"claimed facts":        {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer.Readable, in.Event.Facts = false, fsm.SourceReadable }, "source-unreadable"},
-		"a zero topic":         {absent, fsm.EventPause, func(t topic, _ input) { *t = fsm.Topic{} }, "unknown-state"},
-		"a stored loss":        {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossProved, link.LossAccepted }, "open-loss"},
-		"a new loss":           {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossAccepted, link.LossProved }, "open-loss"},
-		"a former prefix":      {active, fsm.EventReverseAndStart, func(t topic, _ input) { t.Name = "east.orders" }, "prefixed"},
-		"an unasked cluster":   {active, fsm.EventReverseAndStart, func(t topic, in input) { t.Loss, in.Seen.Peer = link.LossProved, fsm.PeerView{} }, "open-loss (loss-open)"},
-		"a silent cluster":     {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable (not peer-reachable)"},
-		"a replaced topic":     {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.Peer.MirroredThis = false }, "MirroredThis"},
-		"no ends":              {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = nil }, "Observation.EndOffsets"},
-		"an unknown end":       {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, -1} }, "Observation.EndOffsets"},
-		"new records":          {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, 4} }, "written-again"},
+		"an empty observation":  {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen = fsm.Observation{} }, "Observation.SourceTopic is not set"},
+		"no name":               {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "" }, "Topic.Name is not set"},
+		"another name":          {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "sales" }, "topic-renaming (not name-matches)"},
+		"no answer":             {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable"},
+		"claimed facts":         {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer.Readable, in.Event.Facts = false, fsm.SourceReadable }, "source-unreadable"},
+		"a zero topic":          {absent, fsm.EventPause, func(t topic, _ input) { *t = fsm.Topic{} }, "unknown-state: the Status is empty"},
+		"a stored loss":         {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossProved, link.LossAccepted }, "open-loss"},
+		"a new loss":            {active, fsm.EventPromote, func(t topic, in input) { t.Loss, in.Seen.Loss = link.LossAccepted, link.LossProved }, "open-loss"},
+		"a newly accepted loss": {active, fsm.EventReverseAndStart, func(_ topic, in input) { in.Seen.Loss = link.LossAccepted }, "accepted-loss"},
+		"another link":          {active, fsm.EventCreate, func(t topic, _ input) { t.Link = "other" }, "Topic.Link"},
+		"a former prefix":       {active, fsm.EventReverseAndStart, func(t topic, _ input) { t.Name = "east.orders" }, "prefixed"},
+		"an unasked cluster":    {active, fsm.EventReverseAndStart, func(t topic, in input) { t.Loss, in.Seen.Peer = link.LossProved, fsm.PeerView{} }, "open-loss (loss-open)"},
+		"a silent cluster":      {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable (not peer-reachable)"},
+		"a replaced topic":      {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.Peer.MirroredThis = false }, "MirroredThis"},
+		"an earlier stop":       {withdrawn, fsm.EventTruncateAndRestore, func(t topic, _ input) { t.State.Sequence = 2 }, "peer-not-ahead (not peer-ahead)"},
+		"no ends":               {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = nil }, "Observation.EndOffsets"},
+		"an unknown end":        {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, -1} }, "Observation.EndOffsets"},
+		"new records":           {withdrawn, fsm.EventTruncateAndRestore, func(_ topic, in input) { in.Seen.EndOffsets = []int64{3, 4} }, "written-again"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			orders, in := ordersIn(tc.state), observed.Favourable(tc.state, tc.event)
 			tc.change(&orders, &in)
 			if _, err := twoWayHalf().Fire(orders, in.Event, in.Seen); !errors.Is(err, fsm.ErrRejected) || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("the error is %v, want a rejection with %q", err, tc.want)
+			}
+		})
+	}
+}
+
+// These causes share their codes, but each needs another action of the user. So no two have the same message.
+func TestHalfTellsCausesApart(t *testing.T) {
+	type call struct {
+		half fsm.Half
+		observed.Input
+	}
+	peerIs := func(status link.MirrorStatus) func(*call) { return func(c *call) { c.Seen.Peer.Topic.Status = status } }
+	noHalf := func(c *call) { c.Seen.Peer.Half = fsm.HalfConfig{} }
+	const create, reverse, restore = fsm.EventCreate, fsm.EventReverseAndStart, fsm.EventTruncateAndRestore
+	messageOf := func(status link.MirrorStatus, event fsm.Event, change func(*call)) string {
+		c := call{twoWayHalf(), observed.Favourable(stored(status), event)}
+		change(&c)
+		_, err := c.half.Fire(ordersIn(stored(status)), c.Event, c.Seen)
+		rejected, ok := errors.AsType[*fsm.TransitionError](err)
+		if !ok {
+			t.Fatalf("%s in %s gives %v, want a rejection", event, status, err)
+		}
+		return rejected.Message("orders", "dr")
+	}
+
+	for name, messages := range map[string][2]string{
+		"no half there, or a one-way half there": {
+			messageOf("ACTIVE", reverse, noHalf),
+			messageOf("ACTIVE", reverse, func(c *call) { c.Seen.Peer.Half.Mode = link.ModeSource }),
+		},
+		"no half there, or a one-way half here that has not asked": {
+			messageOf("ACTIVE", reverse, noHalf),
+			messageOf("ACTIVE", reverse, func(c *call) { c.half.Config.Mode, c.Seen.Peer = link.ModeDestination, fsm.PeerView{} }),
+		},
+		"no half there, or no source topic for a link that needs no half": {
+			messageOf("ACTIVE", reverse, noHalf),
+			messageOf(fsm.Absent, create, func(c *call) { c.Seen.Peer = fsm.PeerView{Answered: true, Topic: stored(fsm.Absent)} }),
+		},
+		"the stop of another topic, or no stop": {
+			messageOf(fsm.Regular, restore, func(c *call) { c.Seen.Peer.MirroredThis = false }),
+			messageOf(fsm.Regular, restore, peerIs("ACTIVE")),
+		},
+		"a restore on the wrong cluster, or beside a mirror topic": {
+			messageOf("STOPPED", restore, peerIs(fsm.Regular)),
+			messageOf("STOPPED", restore, peerIs("ACTIVE")),
+		},
+		"a restore on the wrong cluster, or of two ordinary topics": {
+			messageOf("STOPPED", restore, peerIs(fsm.Regular)),
+			messageOf(fsm.Regular, restore, peerIs(fsm.Regular)),
+		},
+		"a restore that can be withdrawn later, or never": {
+			messageOf("PENDING_SETUP_FOR_RESTORE", fsm.EventFailover, func(*call) {}),
+			messageOf("PENDING_RESTORE", fsm.EventFailover, func(*call) {}),
+		},
+	} {
+		if messages[0] == messages[1] {
+			t.Errorf("%s: both get the message %q", name, messages[0])
+		}
+	}
+
+	if got := messageOf(fsm.Absent, create, func(c *call) { c.Seen.SourceTopic = "" }); !strings.Contains(got, "SourceTopic") {
+		t.Errorf("the message is %q, want one that names the missing field", got)
+	}
+}
+
+func TestOnlyARepeatedRestoreNeedsEndOffsets(t *testing.T) {
+	for name, tc := range map[string]struct {
+		state fsm.MirrorState
+		event fsm.Event
+		ends  []int64
+	}{
+		"a repeated restore":               {withdrawnAt(7, 3), fsm.EventTruncateAndRestore, []int64{7, 3}},
+		"one with an empty partition":      {withdrawnAt(7, 0), fsm.EventTruncateAndRestore, []int64{7, 0}},
+		"one without stop offsets":         {withdrawnAt(), fsm.EventTruncateAndRestore, nil},
+		"a deletion after the withdrawal":  {withdrawnAt(7, 3), fsm.EventDeleteTopic, nil},
+		"the restore of an ordinary stop":  {stoppedWith(1), fsm.EventTruncateAndRestore, nil},
+		"the restore of an ordinary topic": {fsm.MirrorState{Status: fsm.Regular, Attempt: 2}, fsm.EventTruncateAndRestore, []int64{-1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			seen := fsm.Observation{EndOffsets: tc.ends, Peer: twoWayHalf().View(ordersIn(stoppedWith(2)), true, true)}
+			if _, err := twoWayHalf().Fire(ordersIn(tc.state), fsm.MirrorEvent{Name: tc.event}, seen); err != nil {
+				t.Errorf("%s with the ends %v is rejected: %v", tc.event, tc.ends, err)
 			}
 		})
 	}
@@ -147,6 +232,11 @@ func TestHalfNeedsAName(t *testing.T) {
 	if !errors.Is(err, fsm.ErrRejected) || half.State.Exists() {
 		t.Errorf("a link without a name is %+v (%v), want it rejected", half, err)
 	}
+
+	half = fsm.Half{State: working} // from a row whose key is the name
+	if _, err := half.FireLink(fsm.LinkEvent{Name: fsm.EventProbeFailed}, fsm.LinkObservation{}); err != nil {
+		t.Errorf("a probe of an existing link needs a name: %v", err)
+	}
 }
 
 func TestViewHidesTheStopOfAnotherLink(t *testing.T) {
@@ -154,6 +244,15 @@ func TestViewHidesTheStopOfAnotherLink(t *testing.T) {
 	want := fsm.PeerView{Answered: true, Topic: fsm.MirrorState{Sequence: 2}, Readable: true, MirrorsAnother: true}
 	if got := (fsm.Half{Name: "other"}).View(stopped, true, true); !reflect.DeepEqual(got, want) {
 		t.Errorf("the view is %+v, want %+v", got, want)
+	}
+}
+
+// The source of a topic with a prefix has another name, so the asking topic of the same name must not be restored from it.
+func TestViewOfATopicWithAPrefix(t *testing.T) {
+	stopped := ordersIn(stoppedWith(2))
+	stopped.Name = "east.orders"
+	if got := twoWayHalf().View(stopped, true, true); got.MirroredThis || !got.MirrorsAnother {
+		t.Errorf("the view is %+v, want the mirror of another topic", got)
 	}
 }
 

@@ -124,6 +124,17 @@ func TestMovedIsAboutTheWholeState(t *testing.T) {
 	}
 }
 
+func TestAMachineOfAnotherTableMovesByItsName(t *testing.T) {
+	push := fsm.Row{From: "SHUT", On: "push", Outcome: fsm.Outcome{Verdict: fsm.Accept, To: "OPEN"}}
+	door := fsm.NewTable("door", []fsm.State{"SHUT", "OPEN"}, []fsm.Event{"push"}, []fsm.Row{push})
+	m := newMachine(t, door, "SHUT", fsm.Hooks{After: func(context.Context, fsm.Transition) { panic("not stored") }})
+
+	_, err := m.Fire(t.Context(), "push", 0)
+	if failed, ok := errors.AsType[*fsm.HookError](err); !ok || !failed.Moved {
+		t.Errorf("got %#v, want Moved to be true", err)
+	}
+}
+
 func TestAMachineGuessesNoVerbWhereSeveralArePossible(t *testing.T) {
 	for status, want := range map[link.MirrorStatus]fsm.MirrorState{
 		link.MirrorPendingStopped:     {Status: link.MirrorPendingStopped},

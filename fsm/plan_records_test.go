@@ -350,7 +350,7 @@ func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
 		}
 		goals := testsize.Of(Goals()[:4], Goals())
 		if name == "favourable" {
-			goals = append(goals, Goal(Regular))
+			goals = append(goals, Goal(Regular), Goal(pendingSetup)) // a plan to the latter ends before its truncation
 		}
 		t.Run(name, func(t *testing.T) {
 			ways := allWays{world.c, map[planKey][]planNode{}, map[placeKey]*place{}}

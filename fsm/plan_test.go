@@ -154,6 +154,8 @@ func TestPlan(t *testing.T) {
 		{"the link has failed", failedLink, fsm.GoalMirror, fsm.Conditions{}, "link-~repaired"},
 		{"away with it", pairOf(link.MirrorActive, fsm.Regular), fsm.GoalGone, fsm.Conditions{}, "delete-topic!"},
 		{"gone already", pairOf(fsm.Absent, fsm.Regular), fsm.GoalGone, cut, ""},
+		{"no copy before a deletion", pairOf(fsm.Regular, fsm.Absent), "ABSENT", fsm.Conditions{}, "delete-topic!"},
+		{"a read-only topic is no source", pairOf(link.MirrorActive, link.MirrorActive), fsm.GoalSource, fsm.Conditions{}, byPromote},
 		{"to a status", pairOf(link.MirrorActive, fsm.Regular), "STOPPED", fsm.Conditions{}, byPromote},
 		{"to a status that goes by", pairOf(link.MirrorActive, fsm.Regular), "PENDING_STOPPED", fsm.Conditions{}, "promote!"},
 		{"to a pause", pairOf(link.MirrorActive, fsm.Regular), "PAUSED", fsm.Conditions{}, "pause"},
@@ -306,6 +308,24 @@ func TestNoPlan(t *testing.T) {
 		if !errors.Is(err, fsm.ErrNoPlan) || steps != nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v, %v\nwant %s", steps, err, c.want)
 		}
+	}
+}
+
+func TestNoPlanBlamesOnlyTheObstacles(t *testing.T) {
+	for name, c := range map[string]struct {
+		from  fsm.TopicPair
+		goal  fsm.Goal
+		c     fsm.Conditions
+		other string
+	}{
+		"no deletion": {pairOf(fsm.Regular, fsm.Regular), fsm.GoalMirror, fsm.Conditions{NoFailover: true, NoDeletion: true}, "failover"},
+		"no answer":   {fsm.LikelyPair(link.MirrorPendingMirror, ""), fsm.GoalWritable, fsm.Conditions{Never: fsm.PeerReachable}, "deletes or truncates"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if _, err := fsm.Plan(c.from, c.goal, c.c); !errors.Is(err, fsm.ErrNoPlan) || strings.Contains(err.Error(), c.other) {
+				t.Errorf("the error is %v, want no plan, for another reason than %q", err, c.other)
+			}
+		})
 	}
 }
 

@@ -69,6 +69,9 @@ func TestDiagrams(t *testing.T) {
 		if strings.Count(dot, "->") != len(lines)-3 || strings.Count(dot, "{") != strings.Count(dot, "}") {
 			t.Errorf("%s: %s", table.Name(), dot)
 		}
+		if want := `"` + string(table.Initial()) + `" [penwidth=2];`; !strings.Contains(dot, want) {
+			t.Errorf("%s: no node %s in %s", table.Name(), want, dot)
+		}
 		markdown := table.Markdown()
 		rows := 0
 		for l := range strings.SplitSeq(markdown, "\n") {

@@ -243,7 +243,7 @@ func StoredFor(displayed link.MirrorStatus, l HalfState) []link.MirrorStatus {
 			stored = append(stored, s)
 		}
 	}
-	if stored == nil && displayed != "" && !displayed.Stored() && !displayed.Overlay() {
+	if displayed != "" && !displayed.Stored() && !displayed.Overlay() {
 		stored = append(stored, displayed)
 	}
 	return stored

@@ -24,6 +24,9 @@ func TestUnknownNamesAreRejected(t *testing.T) {
 	if _, v = fsm.StepMirror(fsm.MirrorState{Status: fsm.Absent}, fsm.MirrorEvent{Name: "dance"}, fsm.Policy{}); v.Code != codes.UnknownEvent {
 		t.Errorf("unknown event: %+v", v)
 	}
+	if _, v = fsm.StepMirror(fsm.MirrorState{Status: fsm.Absent}, fsm.MirrorEvent{}, fsm.Policy{}); v.Code != codes.UnknownEvent {
+		t.Errorf("zero event: %+v", v)
+	}
 	if _, v = fsm.StepMirror(fsm.MirrorState{}, fsm.MirrorEvent{}, fsm.Policy{}); v.Code != codes.UnknownState {
 		t.Errorf("zero state: %+v", v)
 	}
@@ -57,9 +60,18 @@ func TestRejectionSaysWhy(t *testing.T) {
 	if text := err.Error(); text != "fsm: mirror: reverse-and-start-mirror in ACTIVE: not-bidirectional (not bidirectional, prefixed)" {
 		t.Errorf("text %q", text)
 	}
-	same := &fsm.TransitionError{Code: codes.NotBidirectional, Machine: "mirror"}
-	if !errors.Is(err, same) || errors.Is(err, &fsm.TransitionError{Code: codes.PrefixedLink}) || errors.Is(err, &fsm.TransitionError{Code: codes.NotBidirectional, State: "PAUSED"}) {
-		t.Error("Is goes by code and by what else is set")
+	for target, want := range map[*fsm.TransitionError]bool{
+		{Code: codes.NotBidirectional, Machine: "mirror"}:     true,
+		{Code: codes.NotBidirectional, State: "ACTIVE"}:       true,
+		{Code: codes.NotBidirectional, Event: e.Name}:         true,
+		{Code: codes.PrefixedLink}:                            false,
+		{Code: codes.NotBidirectional, Machine: "link"}:       false,
+		{Code: codes.NotBidirectional, State: "PAUSED"}:       false,
+		{Code: codes.NotBidirectional, Event: fsm.EventPause}: false,
+	} {
+		if got := errors.Is(err, target); got != want {
+			t.Errorf("errors.Is(%v) is %t, want %t", target, got, want)
+		}
 	}
 	// Without the prefix it is the failover that a policy would have allowed.
 	s = fsm.MirrorState{Status: link.MirrorPendingSynchronize, Attempt: 1}
@@ -205,6 +217,18 @@ func TestStopSequenceAndCause(t *testing.T) {
 			fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.Promoting},
 			fsm.MirrorEvent{Name: fsm.EventStalled, Transition: link.TaskConsumerGroupInUse},
 			fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.Promoting, Transition: link.TaskConsumerGroupInUse},
+		},
+		{
+			"an accepted loss is no reason to wait",
+			fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.Promoting, Transition: link.TaskInvalidRequest},
+			fsm.MirrorEvent{Name: fsm.EventAcceptLoss, Facts: fsm.LossOpen},
+			fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.Promoting},
+		},
+		{
+			"a reverse that has caught up drops its reason",
+			fsm.MirrorState{Status: link.MirrorPendingSynchronize, Verb: fsm.ReversingToStart, PeerFenced: true, Transition: link.TaskInternalError},
+			fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp},
+			fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.ReversingToStart, PeerFenced: true},
 		},
 	} {
 		got, v := fsm.StepMirror(c.state, c.event, fsm.Policy{})

@@ -30,7 +30,7 @@ func FuzzGuardText(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		var g, again fsm.Guard
+		g, again := fsm.Guard{Need: fsm.Force}, fsm.Guard{} // the text replaces an earlier guard
 		if err := g.UnmarshalText([]byte(text)); err != nil {
 			return
 		}

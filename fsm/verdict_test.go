@@ -116,6 +116,7 @@ func TestARejectionNamesOnlyItsCauses(t *testing.T) {
 		{"a reversal lacks the last sync", reversing, fsm.EventDrained, fsm.CaughtUp, lax, "not synced"},
 		{"a reversal with a loss lacks offsets", reversing, fsm.EventDrained, fsm.LossOpen, safe, "incomplete-report"},
 		{"a reversal is paused", reversing, fsm.EventPause, 0, safe, "not stalled"},
+		{"a reversal is paused, strictly", reversing, fsm.EventPause, fsm.Stalled, strict, "strict"},
 		{"a reversal is failed over", reversing, fsm.EventFailover, 0, strict, "not mid-reverse-failover, reversing"},
 		{"a restore is failed over", restoring, fsm.EventFailover, 0, safe, "not peer-lost, not diverged"},
 		{"a restore is repeated too early", interrupted, fsm.EventTruncateAndRestore, restorable &^ fsm.PeerStopped, safe, "not peer-stopped"},
@@ -171,5 +172,23 @@ func TestARejectionNamesAZeroState(t *testing.T) {
 		if message != c.want || !strings.HasSuffix(err.Error(), " in the zero state: unknown-state: "+c.want) {
 			t.Errorf("the message is %q and the error %q, want both to say %q", message, err, c.want)
 		}
+		if got := c.table.Next("BRAND_NEW", c.event, 0).Message("orders", "dr"); got == c.want {
+			t.Errorf("an unknown state gets the message of an empty one: %q", got)
+		}
+	}
+}
+
+func TestCite(t *testing.T) {
+	outcomes := []fsm.Outcome{
+		{Verdict: fsm.Reject, Row: "T20", Confidence: link.Documented, Source: "OAS 10534"},
+		{Verdict: fsm.Accept, Row: "T21", Confidence: link.Documented, Source: "TF 281"},
+		{Verdict: fsm.Accept},
+	}
+	if got, want := fsm.Cite(outcomes, nil), "T20 (documented: OAS 10534) or T21 (documented: TF 281)"; got != want {
+		t.Errorf("all outcomes are cited as %q, want %q", got, want)
+	}
+	accepts := func(o *fsm.Outcome) bool { return o.Verdict == fsm.Accept }
+	if got, want := fsm.Cite(outcomes, accepts), "T21 (documented: TF 281)"; got != want {
+		t.Errorf("the acceptances are cited as %q, want %q", got, want)
 	}
 }

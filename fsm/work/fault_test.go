@@ -222,6 +222,20 @@ func (w *world) fail(suffix string, err error) {
 	}
 }
 
+// failCall makes the n-th call from now fail, before or after its effect.
+func (w *world) failCall(n int, isAfter bool) {
+	n += len(w.calls)
+	w.intercept = func(_ string, effect func() error) error {
+		switch {
+		case len(w.calls) != n:
+			return effect()
+		case isAfter:
+			return errors.Join(effect(), errInjected)
+		}
+		return errInjected
+	}
+}
+
 // before runs a function before the effect of the next call with this name.
 func (w *world) before(call string, meanwhile func()) {
 	w.intercept = func(name string, effect func() error) error {
@@ -233,7 +247,7 @@ func (w *world) before(call string, meanwhile func()) {
 	}
 }
 
-func mirroring(t *testing.T) *world {
+func mirroring(t testingT) *world {
 	w := newWorld(t)
 	w.play(w.create(orders))
 	return w

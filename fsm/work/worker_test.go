@@ -22,6 +22,13 @@ func (c *cluster) wantWaiting(status link.MirrorStatus, reason link.TaskErrorCod
 	}
 }
 
+// edit changes the stored state of the topic behind the worker's back.
+func (c *cluster) edit(edit func(*fsm.MirrorState)) {
+	row := c.row(orders)
+	edit(&row.State)
+	c.topics[orders] = row
+}
+
 func (w *world) wantCode(err error, code link.Code) {
 	w.t.Helper()
 	if !errors.Is(err, &fsm.TransitionError{Code: code}) {
@@ -53,6 +60,7 @@ func TestAWaitingReversalCanBeGivenUp(t *testing.T) {
 		"no ends":                     {func(w *world) { w.fail("Describe", nil) }, late, link.TaskInternalError},
 		"group joins during the sync": {func(w *world) { w.before("west.SyncMetadata", func() { w.west.isGroupActive = true }) }, late, link.TaskConsumerGroupInUse},
 		"one-way half":                {func(w *world) { w.east.half.Config.Mode = link.ModeSource }, early, link.TaskInvalidRequest},
+		"half with a prefix":          {func(w *world) { w.east.half.Config.Prefix = "west." }, early, link.TaskInvalidRequest},
 		"half deleted":                {func(w *world) { deleteDuringSync(w, false) }, early, link.TaskRemoteLinkNotFound},
 		"half created again":          {func(w *world) { deleteDuringSync(w, true) }, early, link.TaskInvalidRequest},
 	} {
@@ -65,6 +73,102 @@ func TestAWaitingReversalCanBeGivenUp(t *testing.T) {
 			w.play(w.west.settles(link.Pause, paused, fsm.Regular))
 		})
 	}
+}
+
+func TestAReversalSaysWhyItsSourceIsNotFenced(t *testing.T) {
+	for name, tc := range map[string]struct {
+		fault  func(*world)
+		reason link.TaskErrorCode
+	}{
+		"no messages":   {func(w *world) { w.fail("Send", errInjected) }, link.TaskInternalError},
+		"topic deleted": {func(w *world) { w.must(w.east.fire(fsm.EventDeleteTopic)) }, link.TaskRemoteMirrorNotFound},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := mirroring(t)
+			w.isQuiet = true
+			w.must(w.west.request(link.ReverseAndStart))
+			tc.fault(w)
+			w.rest()
+			w.west.wantWaiting(link.MirrorPendingSynchronize, tc.reason)
+		})
+	}
+}
+
+// The source's row changes just before the last look at it, as when its cluster is loaded from a backup.
+func TestAReversalEndsOnlyBehindItsOwnFence(t *testing.T) {
+	for name, edit := range map[string]func(*fsm.MirrorState){
+		"unconfirmed fence":         func(s *fsm.MirrorState) { s.Unfenced = true },
+		"fence of another reversal": func(s *fsm.MirrorState) { s.Attempt-- },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := mirroring(t)
+			w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
+			w.east.edit(edit)
+			if err := w.west.work(); err == nil || !w.west.is(link.MirrorPendingSynchronize)() {
+				w.fatalf("the error is %v, want one, and a reversal that asks for its fence again", err)
+			}
+			w.workUntil(w.west.is(stopped))
+		})
+	}
+}
+
+func TestAStoredLossEndsAReversalBeforeItsFence(t *testing.T) {
+	w := mirroring(t)
+	w.isQuiet = true
+	w.rest()
+	w.must(w.west.request(link.ReverseAndStart))
+	w.west.reportedLoss = link.LossProved
+	w.before("west.Fetch", func() { w.failCall(1, true) })
+	if err := w.west.work(); !errors.Is(err, errInjected) || w.west.row(orders).Loss != link.LossProved {
+		w.fatalf("the error is %v, want a crash just after the loss was stored", err)
+	}
+
+	if err := w.west.work(); err == nil || !w.west.is(active)() || !w.east.is(fsm.Regular)() {
+		w.fatalf("the error is %v, want one, an ACTIVE mirror topic and a writable source", err)
+	}
+}
+
+func TestTheSourceOfAReversalShowsOnlyItsOwnReasons(t *testing.T) {
+	fenced := func() *world {
+		w := mirroring(t)
+		w.play(w.west.reaches(link.ReverseAndStart, func() bool { return w.west.state().PeerFenced }))
+		return w
+	}
+
+	w := fenced()
+	w.fail("Fence", errInjected) // the fence is confirmed, so it needs no further call
+	if err := w.east.work(); err != nil || w.east.state().Transition != "" {
+		w.fatalf("the error is %v, want a source that waits without a reason", err)
+	}
+
+	for reason, fault := range map[link.TaskErrorCode]func(*world){
+		link.TaskInternalError: func(w *world) { w.fail("View", errInjected) },
+		link.TaskRemoteMirrorNotFound: func(w *world) {
+			w.east.worker = work.New(w.east, w.east, viewWithoutTopic{w.east})
+		},
+	} {
+		w := fenced()
+		fault(w)
+		if w.east.work() == nil {
+			w.fatalf("the source does not say that it waits")
+		}
+		w.east.wantWaiting(link.MirrorPendingMirror, reason)
+	}
+}
+
+// viewWithoutTopic answers without a status, and does not say that the topic belongs to another link.
+type viewWithoutTopic struct{ *cluster }
+
+func (v viewWithoutTopic) View(context.Context, string, string) (fsm.PeerView, error) {
+	return fsm.PeerView{Answered: true, Half: v.other.half.Config}, nil
+}
+
+// A paused half asks nothing, so only the message can free its topic.
+func TestAHalfThatIsNoLongerReversibleAcceptsTheEndOfAReversal(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, func() bool { return w.west.state().PeerFenced }))
+	w.east.half.Config.Prefix, w.east.half.State.Paused = "west.", true
+	w.play(w.west.settles(link.Pause, paused, fsm.Regular))
 }
 
 func TestAReversalWhoseCallUsesUpTheContextCanBeGivenUp(t *testing.T) {
@@ -90,8 +194,46 @@ func TestAPromotionSyncsOnlyWhenCaughtUpAndIdle(t *testing.T) {
 	w.intercept, w.isQuiet, w.west.isGroupActive = nil, true, true
 	w.rest()
 	w.west.wantWaiting(link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
+
+	w.west.isGroupActive, w.west.reportedLoss = false, link.LossSuspected
+	w.rest()
+	w.west.wantWaiting(link.MirrorPendingStopped, link.TaskInvalidRequest)
 	if slices.Contains(w.calls, "west.SyncMetadata") {
 		w.fatalf("the last sync has come too early")
+	}
+}
+
+func TestAFailoverWaitsForTheEndsOfTheLog(t *testing.T) {
+	w := mirroring(t)
+	w.must(w.west.request(link.Failover))
+	w.fail("StopMirroring", nil)
+	w.rest()
+	w.west.wantWaiting(link.MirrorPendingStopped, link.TaskInternalError)
+}
+
+// The reason of a restore decides whether a failover may withdraw it, and a paused half can't find it again.
+func TestOnlyAPausedRestoreKeepsItsEarlierReason(t *testing.T) {
+	pausedLink, failedLink := fsm.HalfState{Health: fsm.Healthy, Paused: true}, fsm.HalfState{Health: fsm.Failed}
+	for name, tc := range map[string]struct {
+		cluster *cluster
+		verb    link.Verb
+		half    fsm.HalfState
+		reason  link.TaskErrorCode
+	}{
+		"restore, paused link":   {failedOver(t).east, link.TruncateAndRestore, pausedLink, link.TaskConsumerGroupInUse},
+		"restore, failed link":   {failedOver(t).east, link.TruncateAndRestore, failedLink, link.TaskErrorUnknown},
+		"promotion, paused link": {mirroring(t).west, link.Promote, pausedLink, link.TaskErrorUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, w := tc.cluster, tc.cluster.world
+			w.t, c.isGroupActive = t, true
+			w.play(c.reaches(tc.verb, func() bool { return c.state().Transition == link.TaskConsumerGroupInUse }))
+
+			status := c.state().Status
+			c.half.State = tc.half
+			w.rest()
+			c.wantWaiting(status, tc.reason)
+		})
 	}
 }
 
@@ -145,11 +287,15 @@ func TestTheSourceFindsTheEndOfAReversalWithoutAMessage(t *testing.T) {
 
 func TestARestoreWaitsBeforeItTruncates(t *testing.T) {
 	editStop := func(edit func(*fsm.MirrorState)) func(*world) {
-		return func(w *world) {
-			row := w.west.row(orders)
-			edit(&row.State)
-			w.west.topics[orders] = row
-		}
+		return func(w *world) { w.west.edit(edit) }
+	}
+	deleteHalfInOutage := func(w *world) {
+		w.must(w.west.deleteLink(false))
+		w.east.half.State.Health = fsm.Unavailable
+	}
+	restoreTheStop := func(w *world) {
+		w.west.edit(func(s *fsm.MirrorState) { s.Status, s.Verb = link.MirrorPendingRestore, fsm.Restoring })
+		w.fail("west.Truncate", errInjected)
 	}
 	for name, tc := range map[string]struct {
 		fault  func(*world)
@@ -164,6 +310,8 @@ func TestARestoreWaitsBeforeItTruncates(t *testing.T) {
 		"new partition":    {func(w *world) { w.east.hasExtraPartition = true }, link.TaskRemoteMirrorNotFound},
 		"stop of a backup": {editStop(func(s *fsm.MirrorState) { s.Sequence = 2 }), link.TaskRemoteMirrorNotFound},
 		"unknown offset":   {editStop(func(s *fsm.MirrorState) { s.StopOffsets = []int64{-1} }), link.TaskRemoteMirrorNotFound},
+		"no half, outage":  {deleteHalfInOutage, link.TaskRemoteLinkNotFound},
+		"stop is restored": {restoreTheStop, link.TaskRemoteMirrorNotFound},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := failedOver(t)
@@ -173,6 +321,26 @@ func TestARestoreWaitsBeforeItTruncates(t *testing.T) {
 			w.rest()
 			w.east.wantWaiting(link.MirrorPendingSetupForRestore, tc.reason)
 		})
+	}
+}
+
+func TestARestoreThatGoesOnDoesNotBlameAnUnavailableLink(t *testing.T) {
+	w := failedOver(t)
+	w.must(w.east.request(link.TruncateAndRestore))
+	w.east.half.State.Health = fsm.Unavailable
+	if err := w.east.work(); err != nil || !w.east.is(link.MirrorPendingRestore)() || w.east.state().Transition != "" {
+		w.fatalf("the error is %v, want none, and agreed offsets without a reason", err)
+	}
+}
+
+func TestARestoreKeepsNoSliceOfThePeer(t *testing.T) {
+	w := failedOver(t)
+	w.play(w.east.reaches(link.TruncateAndRestore, w.east.is(link.MirrorPendingRestore)))
+	answered := w.west.state().StopOffsets // View has passed on this very slice
+	want := slices.Clone(answered)
+	clear(answered)
+	if got := w.east.state().StopOffsets; !slices.Equal(got, want) {
+		w.fatalf("the log will be cut at %v, want %v", got, want)
 	}
 }
 
@@ -286,6 +454,7 @@ func TestKindsOfLosses(t *testing.T) {
 		{link.LossProved, "gone", link.LossProved},
 		{link.LossProved, link.LossPassed, link.LossPassed},
 		{link.LossSuspected, link.LossPassed, link.LossSuspected},
+		{link.LossSuspected, link.LossProved, link.LossProved},
 		{link.LossAccepted, link.LossProved, link.LossProved},
 	} {
 		t.Run(fmt.Sprint(tc.found, " after ", tc.stored), func(t *testing.T) {
@@ -310,6 +479,11 @@ func TestMistakesOfADatabaseAreNamed(t *testing.T) {
 		"a topic without a row is fsm.Absent": func(c *cluster) { c.topics[orders] = fsm.Topic{} },
 		"has no Config":                       func(c *cluster) { c.half.Config = fsm.HalfConfig{} },
 		`its link "" does not exist`:          func(c *cluster) { c.topics[orders] = fsm.Topic{State: c.state()} },
+		"stalled in ACTIVE":                   func(c *cluster) { c.edit(func(s *fsm.MirrorState) { s.Verb = fsm.Promoting }) },
+		errInjected.Error(): func(c *cluster) { // LoadLink fails after it has read a part of the row
+			c.half.Config = fsm.HalfConfig{}
+			c.world.failCall(2, true)
+		},
 	} {
 		w := mirroring(t)
 		damage(w.west)
@@ -317,6 +491,27 @@ func TestMistakesOfADatabaseAreNamed(t *testing.T) {
 			t.Errorf("the error is %v, want %q", err, want)
 		}
 	}
+}
+
+func TestAnUnknownKindOfLossIsNamed(t *testing.T) {
+	w := mirroring(t)
+	w.west.reportedLoss = "vanished"
+	if err := w.west.work(); err == nil || !strings.Contains(err.Error(), "vanished") {
+		w.fatalf("the error is %v, want one that names the kind", err)
+	}
+}
+
+func TestDeleteLinkRejectsAnUnknownStatus(t *testing.T) {
+	w := mirroring(t)
+	w.west.edit(func(s *fsm.MirrorState) { s.Status = "BRAND_NEW" })
+	w.wantCode(w.west.deleteLink(true), "unknown-state")
+}
+
+// The name is the key of the row, so a Database need not store it again.
+func TestALoadedHalfNeedsNoName(t *testing.T) {
+	w := newWorld(t)
+	w.east.half.Name, w.west.half.Name = "", ""
+	w.play(w.create(orders), w.west.settles(link.ReverseAndStart, stopped, active))
 }
 
 type truncateSpy struct {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/work"
@@ -23,10 +22,17 @@ var (
 	errOutdated = errors.New("outdated revision")
 )
 
+// testingT is a *testing.T or a *rapid.T.
+type testingT interface {
+	Context() context.Context
+	Fatalf(format string, args ...any)
+	Helper()
+}
+
 // world is two clusters with a bidirectional link. East begins with the topic. After every call of a worker, producers
 // write wherever they can, and the invariants are checked.
 type world struct {
-	t          *testing.T
+	t          testingT
 	title      string
 	east, west *cluster
 	// intercept makes the call with this name, such as "east.Fence". If it is nil, every call has its effect.
@@ -62,10 +68,11 @@ type cluster struct {
 	isGroupActive     bool
 	hasExtraPartition bool
 	reportedLoss      link.LossKind
+	hasLostSource     bool
 	mirroredAnother   bool
 }
 
-func newWorld(t *testing.T) *world {
+func newWorld(t testingT) *world {
 	w := &world{t: t}
 	add := func(name string) *cluster {
 		half := fsm.Half{Name: dr, Config: fsm.HalfConfig{Mode: link.ModeBidirectional}, State: fsm.HalfState{Health: fsm.Healthy}}
@@ -339,6 +346,9 @@ func (c *cluster) Fetch(ctx context.Context, t fsm.Topic) (caughtUp bool, loss l
 		c.records = append(c.records, missing...)
 		caughtUp = len(c.records) == len(source)
 	})
+	if err == nil && c.hasLostSource {
+		return false, loss, work.Failed(link.MirrorSourceTopicIDChanged)
+	}
 	return caughtUp, loss, err
 }
 
