@@ -179,9 +179,15 @@ func drawHistory(t *rapid.T, before func(*world, action)) *world {
 		c.worker.SetDeleteLog(c.DeleteLog)
 	}
 
-	for range uniform.Pick(t, "actions", 0, 2, 4, 8, 12, 16) {
+	for turn := range uniform.Pick(t, "turns", 0, 1, 2, 3, 4, 5, 6, 7, 8) { // so that the actions meet every phase of a verb
+		a := action{side: turn % 2, method: "Work"}
+		before(w, a)
+		_ = a.do(w) // it only says why the topic waits
+	}
+
+	for range uniform.Pick(t, "actions", 0, 2, 4, 8, 12) {
 		a := action{side: uniform.Pick(t, "side", 0, 1), method: "Work"}
-		switch uniform.Pick(t, "kind", "work", "work", "work", "work", "request", "change") {
+		switch uniform.Pick(t, "kind", "work", "work", "work", "request", "request", "change") {
 		case "request":
 			a.method = uniform.Pick(t, "request", requestNames...)
 		case "change":

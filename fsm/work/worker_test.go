@@ -104,6 +104,12 @@ func TestAReversalEndsOnlyBehindItsOwnFence(t *testing.T) {
 			w := mirroring(t)
 			w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
 			w.east.edit(edit)
+			w.before("west.View", func() { w.fail("SaveTopic", errInjected) })
+			if err := w.west.work(); !errors.Is(err, errInjected) {
+				w.fatalf("the error is %v, want that of SaveTopic", err)
+			}
+
+			w.intercept = nil
 			if err := w.west.work(); err == nil || !w.west.is(link.MirrorPendingSynchronize)() {
 				w.fatalf("the error is %v, want one, and a reversal that asks for its fence again", err)
 			}
