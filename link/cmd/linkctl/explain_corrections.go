@@ -9,7 +9,7 @@ const (
 	exampleCertificate = "<the PEM text of the certificate>"
 )
 
-// addPlainLogin is the [edit] that gives a request the login of an API key, which a cluster in Confluent Cloud needs.
+// addPlainLogin is the [edit] that gives a request SASL_SSL with a login by PLAIN.
 func addPlainLogin(request string) string {
 	request = set("security.protocol", "SASL_SSL")(request)
 	request = set("sasl.mechanism", "PLAIN")(request)
@@ -106,8 +106,8 @@ var corrections = map[link.Code][]edit{
 	"bootstrap-loopback":            {set("bootstrap.servers", exampleAddress)},
 	"bootstrap-web-address":         {replace("https://", "")},
 	"bootstrap-odd-port":            {replace(":2181", ":9092")},
-	"bootstrap-scheme-differs":      {replace("SASL_SSL://", "")},
-	"bootstrap-odd-host":            {replace("SASL_SSL:", "")},
+	"bootstrap-scheme-differs":      {addPlainLogin},
+	"bootstrap-odd-host":            {replace("SASL_SSL:", ""), addPlainLogin},
 	"bootstrap-of-other-cluster":    {replace("lkc-c3333", "lkc-b2222")},
 	"bootstrap-switchover-address":  {set("bootstrap.servers", "pkc-0example.eu-west-1.aws.confluent.cloud:9092")},
 	"cloud-protocol":                {addPlainLogin},
