@@ -48,7 +48,11 @@ func ParseACLFilters(value string) ([]ACLFilter, error) {
 		return nil, nil
 	}
 	f := filterReader{kind: &aclFilterKind}
-	if f.read(v) != nil || f.broken || !f.listed {
+	err := f.read(v)
+	if f.firstBroken > 0 {
+		return nil, fmt.Errorf("%w: acl.filters: entry %d can't be read", ErrFilter, f.firstBroken)
+	}
+	if err != nil || f.broken || !f.listed {
 		return nil, fmt.Errorf("%w: acl.filters can't be read", ErrFilter)
 	}
 	if f.doubt != "" {

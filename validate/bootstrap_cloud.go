@@ -40,7 +40,7 @@ func checkCloudLogin(r *report, e connectionSide, cluster string) {
 	protocol := e.protocol()
 	mechanism, said := e.mechanism()
 	switch {
-	case protocol == "SSL" && !e.key(kKeystoreLocation).set && !e.key(kKeystoreKey).set:
+	case protocol == "SSL" && e.lacks(kKeystoreLocation) && e.lacks(kKeystoreKey):
 		protocol += " without a certificate of the client"
 	case protocol == "PLAINTEXT" || protocol == "SASL_PLAINTEXT":
 	case protocol == "SASL_SSL" && unsupportedByCloud(mechanism) && (mechanism != kerberos || e.opts.Edition.Product != link.Cloud):

@@ -34,7 +34,7 @@ func (c *configComparison) noteMisspeltKeys() {
 				c.Unresolved = append(c.Unresolved, name)
 			}
 		case specOf[name] == nil:
-			for _, key := range keysMeantBy(e) {
+			for _, key := range keysMeantBy(e, c.opts.Literal) {
 				c.noteMisspelt(key, value)
 			}
 		}
@@ -54,9 +54,9 @@ func (c *configComparison) noteMisspelt(key, value string) (differs bool) {
 }
 
 // keysMeantBy returns the keys that the rules name for an entry whose name is not a key.
-func keysMeantBy(e *link.Config) []string {
+func keysMeantBy(e *link.Config, literal bool) []string {
 	var names unknownNames
-	keys := keysAmong(names.check(&report{}, &half{req: &link.CreateRequest{Configs: []link.Config{*e}}}, 0))
+	keys := keysAmong(names.check(&report{literal: literal}, &half{req: &link.CreateRequest{Configs: []link.Config{*e}}}, 0))
 	if key, found := link.SuggestKey(e.Name); found { // the rules may report something else about the name first
 		keys = append(keys, key)
 	}

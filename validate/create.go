@@ -58,9 +58,9 @@ func Create(req *link.CreateRequest, opts *Options) Problems {
 func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 	req = numbered(req)
 	h.req, h.opts, h.local = req, opts, opts.LocalCluster
-	h.partial = opts.Unknown == "*" || len(req.Findings()) > 0 && isPartial(req)
+	h.partial = unknownConfigs(opts.Unknown).coversAll() || len(req.Findings()) > 0 && isPartial(req)
 	h.mayHideKeys = h.partial
-	h.markUnknown(opts.Unknown)
+	h.markUnknown()
 	h.readProtocols()
 
 	h.readEntries(r)
@@ -68,15 +68,6 @@ func (h *half) read(r *report, req *link.CreateRequest, opts Options) {
 		h.host = addr.FirstHost(h.addresses)
 	}
 	readModes(r, h)
-}
-
-// markUnknown records the configs that may be set elsewhere.
-func (h *half) markUnknown(names string) {
-	for name := range strings.SplitSeq(names, ",") {
-		if s := specOf[name]; s != nil {
-			h.keys[s.slot].likelyEntry = embedded
-		}
-	}
 }
 
 // readProtocols reads the security protocols and notes keys of OAuth, on which the checks of other entries depend.
@@ -155,7 +146,7 @@ func (h *half) storeValue(r *report, i int, s *spec, redacted bool) bool {
 	listed := len(r.problems)
 	target := r
 	if redacted {
-		target = &report{} // other problems would only be consequences
+		target = &report{literal: r.literal} // other problems would only be consequences
 	}
 	is := h.readValue(target, i, s, v)
 

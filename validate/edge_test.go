@@ -176,7 +176,7 @@ func TestHelperEdges(t *testing.T) {
 			[]string{"", "YWJj", "YWJjZGV", "YWJjG2Rl", "YWJjf2Rl", "YWJjH2Rl", "YWJj!!!!"},
 		},
 		{
-			"templatedOutside", templatedOutside,
+			"templatedOutside", func(v string) bool { return templatedOutside(&report{}, v) },
 			[]string{`${A}`, `{"a":${A}}`, `{"a":"${A}",${B}}`, `{"a":"{{ x "q" }}",${B}}`, `{{ f "a }}${B}"${C}`, `[A]`},
 			[]string{"", `{"a":"${A}"}`, `{"a":"{{ f "a" }}"}`, `{"a":"{{ f "q }}`, `[{"a":"b"}]`},
 		},

@@ -136,9 +136,6 @@ func Quoted(s string) bool {
 	return len(s) >= 2 && (s[0] == '"' || s[0] == '\'' || s[0] == '`' && command(s) == 0) && s[len(s)-1] == s[0]
 }
 
-// QuotedWhole reports whether s is a placeholder in quotes.
-func QuotedWhole(s string) bool { return Quoted(s) && Wholly(Trim(s[1:len(s)-1])) }
-
 // DriveLetter reports whether v begins like a Windows path, such as C:\.
 func DriveLetter(v string) bool {
 	return len(v) > 2 && isLetter(v[0]) && v[1] == ':' && (v[2] == '\\' || v[2] == '/')
