@@ -3,6 +3,8 @@ package day_test
 import (
 	"testing"
 	"time"
+
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // load is a steady load of topics: rate entries of a size each second.
@@ -11,8 +13,11 @@ type load struct{ topics, partitions, rate, size int }
 // bulk is written at once to further topics: total bytes, in entries of about a size.
 type bulk struct{ topics, partitions, total, size int }
 
-// fixedDay is a day with recorded [figures]. Beside its live topics, it has at most one of a burst, a backlog and an
-// interruption.
+// quietTopics have one entry in each partition. The sizes of the entries differ, around size.
+type quietTopics struct{ topics, partitions, size int }
+
+// fixedDay is a day with recorded [figures]. Beside its live topics, it has at most one of a burst, a backlog, an
+// interruption and a promotion.
 type fixedDay struct {
 	name    string
 	costs   costs
@@ -25,6 +30,10 @@ type fixedDay struct {
 	backlog bulk
 	// An interruption lasts a minute.
 	interruption interruption
+	// The quiet topics are copied before the day begins, so that the host must compare their last entries. Each of their
+	// partitions gets one more record after an interruption. If isPromoted is set, they are promoted instead.
+	quiet      quietTopics
+	isPromoted bool
 	// isQuick makes the day run at the quick size too.
 	isQuick bool
 }
@@ -123,6 +132,15 @@ func fixedDays() []fixedDay {
 			interruption: outage,
 		},
 		{name: "outage/disk=20MB", costs: far.withDisk(20 * MB), live: load{10, 6, 30, 200 * kB}, interruption: outage},
+
+		{
+			name: "restart/batches=200kB", costs: far, live: light,
+			quiet: quietTopics{100, 12, 200 * kB}, interruption: restart, isQuick: true,
+		},
+		{
+			name: "promotion/batches=600kB", costs: far, live: light,
+			quiet: quietTopics{100, 12, 600 * kB}, isPromoted: true,
+		},
 	}
 }
 
@@ -133,12 +151,18 @@ const (
 	caughtUpAge = 2 * sec
 )
 
-// play measures from the burst, from the beginning of the backlog, or from the end of the interruption.
+// play measures from the burst, from the beginning of the backlog, from the end of the interruption, or from the
+// request to promote.
 func (c *fixedDay) play(t *testing.T, seed uint64) (result figures) {
 	d := (&day{costs: c.costs, configs: c.configs, hasTasks: true, seed: seed}).start(t)
 	live := d.create("live", c.live.topics, c.live.partitions)
 	batch := d.create("batch", c.burst.topics, c.burst.partitions)
 	old := d.create("old", c.backlog.topics, c.backlog.partitions)
+	quiet := d.create("quiet", c.quiet.topics, c.quiet.partitions)
+	d.fill(quiet, 1, c.quiet.size)
+	d.mirror(quiet)
+	d.await("the quiet topics are copied", func() bool { return d.missing(quiet) == 0 })
+
 	d.mirror(live)
 	d.mirror(batch)
 	time.Sleep(3 * sec)
@@ -157,6 +181,12 @@ func (c *fixedDay) play(t *testing.T, seed uint64) (result figures) {
 	d.burst(old, c.backlog.total, c.backlog.size)
 	d.mirror(old)
 	d.interrupt(c.interruption, time.Minute)
+	if c.isPromoted {
+		d.request(link.Promote, quiet)
+	} else {
+		d.burst(quiet, c.quiet.topics*c.quiet.partitions*200, 200)
+	}
+	isQuietDone := func() bool { return d.missing(quiet) == 0 && (!c.isPromoted || d.hasStatus(quiet, link.MirrorStopped)) }
 
 	began := time.Now()
 	d.take(&d.writes)
@@ -170,7 +200,7 @@ func (c *fixedDay) play(t *testing.T, seed uint64) (result figures) {
 		if c.interruption != "" {
 			due = time.Now().Add(-caughtUpAge)
 		}
-		isBehind = !d.hasCopied(live, due) || !d.hasCopied(batch, due) || !d.hasCopied(old, due)
+		isBehind = !d.hasCopied(live, due) || !d.hasCopied(batch, due) || !d.hasCopied(old, due) || !isQuietDone()
 		result[catchUpTime] = time.Since(began)
 	}
 	result[recordsDelay] = d.delaysSince(live, began).percentile(99)

@@ -172,9 +172,7 @@ func (d *day) hasStatus(of topics, status link.MirrorStatus) bool {
 	return !slices.ContainsFunc(d.mirrors(), func(m store.Mirror) bool { return m.Status != status && slices.Contains(of.names, m.Topic) })
 }
 
-// stopBy requests a verb, and returns the time until the topics are STOPPED.
-func (d *day) stopBy(verb link.Verb, of topics) time.Duration {
-	began := time.Now()
+func (d *day) request(verb link.Verb, of topics) {
 	var requests sync.WaitGroup
 	for _, name := range of.names {
 		requests.Go(func() {
@@ -183,6 +181,12 @@ func (d *day) stopBy(verb link.Verb, of topics) time.Duration {
 		})
 	}
 	requests.Wait()
+}
+
+// stopBy requests a verb, and returns the time until the topics are STOPPED.
+func (d *day) stopBy(verb link.Verb, of topics) time.Duration {
+	began := time.Now()
+	d.request(verb, of)
 	d.await("the topics are STOPPED", func() bool { return d.missing(of) == 0 && d.hasStatus(of, link.MirrorStopped) })
 	return time.Since(began)
 }
