@@ -36,6 +36,8 @@ type copying struct {
 	tasks   *host.Tasks   // nil for none
 	logger  *slog.Logger  // nil for none
 	keys    store.Keyring // nil for none
+	// wrapsCopier hides from the host that the server embeds a Copier.
+	wrapsCopier bool
 	// options is nil, or changes the options of the cluster.
 	options func(*store.Options)
 	// onDial is nil, or replaces the result of Dial.
@@ -99,7 +101,11 @@ func (s *copying) start() {
 	if s.options != nil {
 		s.options(opts)
 	}
-	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, s, opts)
+	var server host.Server = s
+	if s.wrapsCopier {
+		server = struct{ host.Server }{s}
+	}
+	h, err := host.New(s.id, cmp.Or(s.name, "h"), s.backend, server, opts)
 	s.must(err)
 	s.Bind(h.Cluster())
 	s.host = h

@@ -283,6 +283,132 @@ func TestARestoreThatHasWaitedKeepsItsPartition(t *testing.T) {
 	}
 }
 
+// brittleSearch is a failover after which a test can break east's searches, and cut east off from west's store.
+type brittleSearch struct {
+	fails, isCutOff atomic.Bool
+	// onFailure is nil, or is called before each search that fails.
+	onFailure func(context.Context)
+}
+
+func (b *brittleSearch) play(t *testing.T, configs ...string) (east *logging) {
+	east, _ = agedFailover{eastStart: 16, westStart: 15, configs: configs, prepare: func(east, _ *copying) {
+		east.line.onSearch(func(ctx context.Context, _ *host.DescribeAnswer) error {
+			if !b.fails.Load() {
+				return nil
+			}
+			if b.onFailure != nil {
+				b.onFailure(ctx)
+			}
+			return store.ErrPeerUnreachable
+		})
+		east.onDial = func(_ context.Context, other store.Peer) (store.Peer, error) {
+			if b.isCutOff.Load() {
+				return nil, store.ErrPeerUnreachable
+			}
+			return other, nil
+		}
+	}}.play(t, "t")
+	return east
+}
+
+// wantKeptAfterRepair ends all faults, and checks that the restore of t ends without emptying its partition.
+func (b *brittleSearch) wantKeptAfterRepair(east *logging) {
+	east.t.Helper()
+	b.fails.Store(false)
+	b.isCutOff.Store(false)
+	east.awaitStatus("t", link.MirrorActive, time.Minute)
+	settle()
+	east.wantStart("t", 16)
+}
+
+func TestTheRetryTimeOfARestoreCountsFromItsFirstFailedSearch(t *testing.T) {
+	waitForAConsumer := func(east *logging) {
+		east.failCalls("GroupActive", store.ErrNotYet)
+		east.alter(link.TruncateAndRestore, "t")
+		time.Sleep(6 * time.Minute)
+		east.awaitStatus("t", link.MirrorPendingSetupForRestore, 0)
+	}
+
+	bubbleRun(t, "searches fail for less than that time after a long wait", func(t *testing.T) {
+		var search brittleSearch
+		east := search.play(t)
+		waitForAConsumer(east)
+
+		search.fails.Store(true)
+		east.setHook(nil)
+		time.Sleep(4*time.Minute + 50*time.Second)
+		search.wantKeptAfterRepair(east)
+	})
+	bubbleRun(t, "searches fail for good after a long wait", func(t *testing.T) {
+		var search brittleSearch
+		east := search.play(t)
+		waitForAConsumer(east)
+
+		search.fails.Store(true)
+		east.setHook(nil)
+		east.awaitStatus("t", link.MirrorActive, 5*time.Minute+20*time.Second)
+		settle()
+		east.wantStart("t", 15)
+	})
+	bubbleRun(t, "the other cluster dies in a search that takes longer than that time", func(t *testing.T) {
+		var search brittleSearch
+		east := search.play(t, "cluster.link.retry.timeout.ms", "10000")
+		waitForAConsumer(east)
+
+		search.onFailure = func(ctx context.Context) {
+			search.isCutOff.Store(true)
+			_ = wait(ctx, 20*time.Second) // the search fails anyway
+		}
+		search.fails.Store(true)
+		east.setHook(nil)
+		time.Sleep(10 * time.Minute)
+		if !search.isCutOff.Load() {
+			t.Fatal("there was no search")
+		}
+		if end := east.end("t", 0); end != 122 {
+			t.Errorf("the partition ends at %d, want 122", end)
+		}
+		search.wantKeptAfterRepair(east)
+	})
+
+	// Both restores have the same number, because the other cluster has stopped only once.
+	bubbleRun(t, "a restore after a withdrawn one gets its own time", func(t *testing.T) {
+		var search brittleSearch
+		east := search.play(t)
+		search.fails.Store(true)
+		east.alter(link.TruncateAndRestore, "t")
+		time.Sleep(5 * time.Second)
+		search.isCutOff.Store(true)
+		time.Sleep(3 * time.Minute)
+		east.alter(link.Failover, "t")
+		east.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+		search.isCutOff.Store(false)
+		time.Sleep(10 * time.Minute)
+
+		east.alter(link.TruncateAndRestore, "t")
+		time.Sleep(5 * time.Second)
+		search.wantKeptAfterRepair(east)
+	})
+}
+
+// A former source has no mirror topic, so no duty shows the host a Copier that its server wraps.
+func TestARestoreCountsByItsSearchUnderAWrappedCopier(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, _ := agedFailover{eastStart: 16, westStart: 15}.play(t, "t")
+		east.stop()
+		east.wrapsCopier = true
+		east.start()
+		settle()
+
+		east.wantDryRun(2, "t")
+		if counts := east.restore(false, "t"); counts[0] != 2 {
+			t.Errorf("the request counts %d, want 2", counts[0])
+		}
+		east.awaitStatus("t", link.MirrorActive, time.Minute)
+		east.wantStart("t", 16)
+	})
+}
+
 func TestTheTopicsOfARestoreShareTheirSearches(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var calls atomic.Int64
