@@ -3,6 +3,8 @@ package host_test
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -15,6 +17,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 func TestFetchWithoutWakerIsRepeated(t *testing.T) {
@@ -29,6 +32,77 @@ func TestFetchWithoutWakerIsRepeated(t *testing.T) {
 		time.Sleep(time.Second)
 		if calls := len(west.takeCalls()); calls < 9 || calls > 11 {
 			t.Errorf("there were %d calls in a second", calls)
+		}
+	})
+}
+
+// countFetches makes each Fetch of the site check its source, and counts the calls and those that reach the copying.
+func (s *site) countFetches() (calls, copies *atomic.Int64) {
+	calls, copies = new(atomic.Int64), new(atomic.Int64)
+	s.Do = func(ctx context.Context, job *host.Job) error {
+		calls.Add(1)
+		return s.call(ctx, job)
+	}
+	s.on(fsm.Fetch, func(_ context.Context, job *host.Job) error {
+		job.Waker()
+		if job.Mirror.TopicID != "" {
+			copies.Add(1)
+		}
+		return nil
+	})
+	return calls, copies
+}
+
+func isMirrorKey(key string) bool { return strings.Contains(key, "/m/") }
+
+// The first two calls store something about a new topic, and the third copies it.
+func TestAFetchThatItsOwnReportHasReplacedIsNotRepeated(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		calls, copies := west.countFetches()
+		west.createMirrors("dr", "t")
+		heldUntil := time.Now().Add(20 * time.Second)
+		west.backend.AroundChange(func(_ context.Context, c kv.Change, deliver func() bool) bool {
+			if isMirrorKey(c.Key) {
+				time.Sleep(time.Until(heldUntil))
+			}
+			return deliver()
+		})
+		west.run(host.Options{})
+		time.Sleep(19 * time.Second)
+		if calls.Load() != 1 {
+			t.Errorf("there were %d calls of Fetch before the host saw the first report, want 1", calls.Load())
+		}
+
+		settle()
+		if calls.Load() != 3 || copies.Load() != 1 {
+			t.Errorf("there were %d calls of Fetch, of which %d copied; want 3 and 1", calls.Load(), copies.Load())
+		}
+	})
+}
+
+// The store acknowledges a report and then lacks it, like a promoted asynchronous standby. So no new job comes.
+func TestAFetchWhoseReportIsLostGoesOn(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newSites(t)
+		_, copies := west.countFetches()
+		west.createMirrors("dr", "t")
+		var isLost atomic.Bool
+		west.backend.ReplaceCommit(func(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
+			changesTopic := slices.ContainsFunc(txn.Ops, func(op kv.Op) bool { return isMirrorKey(op.Key) })
+			if changesTopic && !isLost.Swap(true) {
+				return 1000, nil
+			}
+			return west.backend.Inner().Commit(ctx, txn)
+		})
+		west.run(host.Options{})
+		time.Sleep(40 * time.Second)
+
+		if !isLost.Load() {
+			t.Fatal("no report was lost")
+		}
+		if copies.Load() == 0 {
+			t.Error("the topic is not copied")
 		}
 	})
 }
