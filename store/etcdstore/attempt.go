@@ -58,7 +58,7 @@ func attempt[T any](ctx context.Context, a *attempts, request func(ctx context.C
 	if a.made == a.s.maxAttempts {
 		limit += a.spared
 	}
-	if a.unanswered == 1 && len(a.s.client.Endpoints()) > 1 {
+	if a.unanswered > 0 && len(a.s.client.Endpoints()) > 1 {
 		request = twice(request)
 	}
 	trying, cancel := context.WithTimeout(ctx, limit)

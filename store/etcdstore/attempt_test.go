@@ -13,6 +13,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
@@ -335,6 +336,45 @@ func TestFirstRenewalPassesAStalledMember(t *testing.T) {
 				c := newFakeCluster(t, 3, nil, withPassword)
 				c.members[i%3].delay.Store(never)
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				must(t, c.Renew(ctx, "1"))
+			})
+		})
+	}
+}
+
+// Either the login or the stream can meet the stalled member, and a healthy follower can reject the new token. These
+// sequences come from real servers.
+func TestRenewalPassesUnluckyStreams(t *testing.T) {
+	for _, outcomes := range [][]string{
+		{"silent", "silent", "silent", "silent"},
+		{"silent", "silent", "rejected", "silent"},
+		{"silent", "silent", "rejected", "silent", "silent", "rejected"},
+	} {
+		t.Run(strings.Join(outcomes, ","), func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
+				var opened atomic.Int64
+				var armed atomic.Bool
+				script := func(ctx context.Context, d *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
+					if !armed.Load() {
+						return open(ctx, d, cc, method, opts...)
+					}
+					switch n := int(opened.Add(1)); {
+					case n > len(outcomes):
+						return open(ctx, d, cc, method, opts...)
+					case outcomes[n-1] == "rejected":
+						return nil, rpctypes.ErrGRPCInvalidAuthToken
+					}
+					<-ctx.Done()
+					return nil, ctx.Err()
+				}
+				c := newFakeCluster(t, 3, nil, withPassword, func(c *clientv3.Config) {
+					c.DialOptions = append(c.DialOptions, grpc.WithChainStreamInterceptor(script))
+				})
+				c.log.loginTime.Store(int64(5 * time.Millisecond))
+				armed.Store(true)
+
+				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second) // what a host has
 				defer cancel()
 				must(t, c.Renew(ctx, "1"))
 			})

@@ -180,6 +180,16 @@ func (c *cluster) leader(t *testing.T, but *member) *member {
 	return nil
 }
 
+// leaderAndFollower waits for a leader, and returns it with another member.
+func (c *cluster) leaderAndFollower(t *testing.T) (leader, follower *member) {
+	t.Helper()
+	leader = c.leader(t, nil)
+	if leader == c.members[0] {
+		return leader, c.members[1]
+	}
+	return leader, c.members[0]
+}
+
 // isolate cuts a server off from the others, but not from clients; heal undoes
 // it.
 func (c *cluster) isolate(m *member) {

@@ -111,6 +111,9 @@ func first(look *etcdserverpb.ResponseOp) *mvccpb.KeyValue {
 
 // check commits a transaction that writes nothing. It can be sent any number of times.
 func (s *Store) check(ctx context.Context, r request) (kv.Revision, error) {
+	if len(r.look) == 0 { // without a read, a server answers from its own data, which may be old
+		r.look = []clientv3.Op{clientv3.OpGet(s.recordKey(""))}
+	}
 	resp, err := ask(ctx, s, func(ctx context.Context) (*clientv3.TxnResponse, error) {
 		return s.client.Txn(ctx).If(r.compare...).Else(r.look...).Commit()
 	})

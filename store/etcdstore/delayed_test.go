@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"iter"
 	"log/slog"
 	"strings"
 	"sync"
@@ -19,7 +20,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-var runsDelayed = flag.Bool("etcdstore.delayed", false, "run the tests that delay etcd for three minutes")
+var runsDelayed = flag.Bool("etcdstore.delayed", false, "run the tests that delay etcd for up to three minutes")
 
 // fetchingPlane is a data plane without records. It knows whether its Fetch of the topic "copied" runs.
 type fetchingPlane struct {
@@ -58,10 +59,7 @@ func skipUnlessDelayed(t *testing.T) {
 func TestDelayedMember(t *testing.T) {
 	skipUnlessDelayed(t)
 	c := startCluster(t, 3)
-	follower := c.members[0]
-	if c.leader(t, nil) == follower {
-		follower = c.members[1]
-	}
+	_, follower := c.leaderAndFollower(t)
 	client, _ := requirePasswords(t, c.endpoints()...)
 	checkHost(t, client, 10*time.Second, func() { c.delay(follower, 2*time.Second) })
 }
@@ -74,6 +72,37 @@ func TestDelayedNetwork(t *testing.T) {
 	checkHost(t, client, 20*time.Second, func() {
 		network.delayOf.Store(new(func(string) time.Duration { return 450 * time.Millisecond }))
 	})
+}
+
+// The member that has the watch falls far behind, but still has a leader. The other members work.
+func TestDelayedWatchLeavesAMemberThatIsBehind(t *testing.T) {
+	skipUnlessDelayed(t)
+	const lag = 30 * time.Second
+	c := startCluster(t, 3)
+	leader, follower := c.leaderAndFollower(t)
+	writer := open(t, newClient(t, leader.Client.String()), "")
+	client := newClient(t, follower.Client.String()) // so that the watch begins there
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	next, stop := iter.Pull2(open(t, client, "").Watch(ctx, "", 0))
+	defer stop()
+	_, err := writer.Commit(ctx, put("k", "first"))
+	must(t, err)
+	_, err, _ = next()
+	must(t, err)
+
+	client.SetEndpoints(c.endpoints()...)
+	// The lag grows slowly, so the follower never misses its leader.
+	for d := time.Duration(0); d <= lag; d += 100 * time.Millisecond {
+		c.delay(follower, d)
+		time.Sleep(100 * time.Millisecond)
+	}
+	_, err = writer.Commit(ctx, put("k", "second"))
+	must(t, err)
+	defer time.AfterFunc(lag-2*time.Second, cancel).Stop()
+	if change, err, _ := next(); string(change.Value) != "second" {
+		t.Errorf("before its member has the change, the watch yields %q and error %v", change.Value, err)
+	}
 }
 
 // checkHost runs a host, calls delay, and then fails over topics for three minutes. Another topic must be copied for

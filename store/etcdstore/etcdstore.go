@@ -54,7 +54,7 @@ type Options struct {
 	// wait longer. A call without any answer lasts MaxAttempts times AttemptTimeout.
 	AttemptTimeout time.Duration
 	// MaxAttempts is how often a request is sent; 0 means 20. After the first attempt that gets no
-	// answer, each attempt goes to two servers, until another one gets none.
+	// answer, each attempt goes to two servers.
 	MaxAttempts int
 	// Patience is how long Commit continues to ask whether a transaction was applied after
 	// its context is done or its attempts are used up; 0 means 2 seconds, and a negative

@@ -2,7 +2,6 @@ package etcdstore_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -30,6 +29,10 @@ type fakeLog struct {
 	writes, logins      atomic.Int64
 	// expiries counts how often the tokens of all open streams have expired.
 	expiries atomic.Int64
+	// newest is the revision that reads and watches see; compacted is the oldest at which a watch can begin.
+	newest, compacted atomic.Int64
+	// leaseTTL is what the leader says about any lease.
+	leaseTTL atomic.Int64
 
 	// turn has an element while a request is worked on. It guards the fields below.
 	turn                chan struct{}
@@ -66,25 +69,48 @@ type fakeMember struct {
 	delay       atomic.Int64 // of each answer, after the work is done
 	lacksLeader atomic.Bool
 	requests    atomic.Int64 // reads, commits and renewals of the lease 1
+
+	// stalledAt is the revision at which its disk has stalled, or 0. It then answers no reads and commits, but begins
+	// watches. It is also a leader that was replaced, and has missed all renewals.
+	stalledAt atomic.Int64
+
+	ignoresWatches atomic.Bool  // it confirms new watches only when this has ended
+	watchStreams   atomic.Int64 // that are open
+	// These count the requests for a watch: from the first revision, from a later one, and without one.
+	watches, moves, questions atomic.Int64
+}
+
+// header has the revision and the term of Raft that the member knows.
+func (m *fakeMember) header() *etcdserverpb.ResponseHeader {
+	if revision := m.stalledAt.Load(); revision != 0 {
+		return &etcdserverpb.ResponseHeader{Revision: revision, RaftTerm: 2}
+	}
+	return &etcdserverpb.ResponseHeader{Revision: m.log.newest.Load(), RaftTerm: 3}
 }
 
 const never = int64(24 * time.Hour)
 
 var firstRevision = &etcdserverpb.ResponseHeader{Revision: 1}
 
-// firstRecord is the change that each watch gets.
-var firstRecord = &mvccpb.KeyValue{Key: []byte("clusterlink/r/k"), ModRevision: 1}
+// changeAt returns the change that a watch gets if it begins at a revision.
+func changeAt(revision int64) *mvccpb.KeyValue {
+	return &mvccpb.KeyValue{Key: []byte("clusterlink/r/k"), ModRevision: revision}
+}
 
 func (m *fakeMember) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	if m.lacksLeader.Load() {
 		return nil, rpctypes.ErrGRPCNoLeader
 	}
+	delay := m.delay.Load()
 	if strings.HasPrefix(info.FullMethod, "/etcdserverpb.KV/") {
 		m.requests.Add(1)
+		if m.stalledAt.Load() != 0 {
+			delay = never
+		}
 	}
 
 	answer, err := m.log.workOff(ctx, request, handle)
-	if err := sleep.For(ctx, time.Duration(m.delay.Load())); err != nil {
+	if err := sleep.For(ctx, time.Duration(delay)); err != nil {
 		sleep.For(context.Background(), time.Millisecond) // a real server does not hear of the deadline before its client
 		return nil, err
 	}
@@ -95,10 +121,10 @@ func (*fakeMember) Authenticate(context.Context, *etcdserverpb.AuthenticateReque
 	return &etcdserverpb.AuthenticateResponse{Header: firstRevision, Token: "token"}, nil
 }
 
-func (*fakeMember) Range(_ context.Context, r *etcdserverpb.RangeRequest) (*etcdserverpb.RangeResponse, error) {
-	answer := &etcdserverpb.RangeResponse{Header: firstRevision}
-	if r.Revision == firstRecord.ModRevision { // a watch checks the history
-		answer.Kvs = []*mvccpb.KeyValue{firstRecord}
+func (m *fakeMember) Range(_ context.Context, r *etcdserverpb.RangeRequest) (*etcdserverpb.RangeResponse, error) {
+	answer := &etcdserverpb.RangeResponse{Header: m.header()}
+	if r.Revision != 0 { // a watch checks the history
+		answer.Kvs = []*mvccpb.KeyValue{changeAt(r.Revision)}
 	}
 	return answer, nil
 }
@@ -133,6 +159,14 @@ func (m *fakeMember) LeaseGrant(_ context.Context, r *etcdserverpb.LeaseGrantReq
 	return &etcdserverpb.LeaseGrantResponse{Header: firstRevision, ID: m.log.lastLease, TTL: r.TTL}, nil
 }
 
+func (m *fakeMember) LeaseTimeToLive(_ context.Context, r *etcdserverpb.LeaseTimeToLiveRequest) (*etcdserverpb.LeaseTimeToLiveResponse, error) {
+	answer := &etcdserverpb.LeaseTimeToLiveResponse{Header: m.header(), ID: r.ID, TTL: m.log.leaseTTL.Load()}
+	if m.stalledAt.Load() != 0 {
+		answer.TTL = -4
+	}
+	return answer, nil
+}
+
 func (m *fakeMember) LeaseKeepAlive(stream etcdserverpb.Lease_LeaseKeepAliveServer) error {
 	for {
 		r, err := stream.Recv()
@@ -151,16 +185,29 @@ func (m *fakeMember) LeaseKeepAlive(stream etcdserverpb.Lease_LeaseKeepAliveServ
 	}
 }
 
-// Watch sends one change to each watch. It rejects new watches once the token of the stream has expired.
+// Watch rejects new watches once the token of the stream has expired.
 func (m *fakeMember) Watch(stream etcdserverpb.Watch_WatchServer) error {
+	m.watchStreams.Add(1)
+	defer m.watchStreams.Add(-1)
+
 	expiries := m.log.expiries.Load()
 	for id := int64(0); ; id++ {
 		r, err := stream.Recv()
 		if err != nil {
 			return err
 		}
-		if r.GetCreateRequest() == nil {
+		switch {
+		case r.GetCreateRequest() == nil:
 			continue
+		case r.GetCreateRequest().StartRevision == 0:
+			m.questions.Add(1)
+		case r.GetCreateRequest().StartRevision == 1:
+			m.watches.Add(1)
+		default:
+			m.moves.Add(1)
+		}
+		for m.ignoresWatches.Load() && stream.Context().Err() == nil {
+			time.Sleep(10 * time.Millisecond)
 		}
 		if err := sleep.For(stream.Context(), time.Duration(m.delay.Load())); err != nil {
 			return err
@@ -172,14 +219,37 @@ func (m *fakeMember) Watch(stream etcdserverpb.Watch_WatchServer) error {
 				Canceled: true, CancelReason: rpctypes.ErrGRPCInvalidAuthToken.Error(),
 			})
 		} else {
-			err = errors.Join(
-				stream.Send(&etcdserverpb.WatchResponse{Header: firstRevision, WatchId: id, Created: true}),
-				stream.Send(&etcdserverpb.WatchResponse{Header: firstRevision, WatchId: id, Events: []*mvccpb.Event{{Kv: firstRecord}}}))
+			err = m.beginWatch(stream, id, r.GetCreateRequest())
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+// beginWatch confirms a watch. If the member has the watch's first revision, it sends the change at that revision, and
+// the progress that the watch has asked for. The later revisions are of other keys.
+func (m *fakeMember) beginWatch(stream etcdserverpb.Watch_WatchServer, id int64, r *etcdserverpb.WatchCreateRequest) error {
+	header := m.header()
+	responses := []*etcdserverpb.WatchResponse{{Created: true}}
+	switch compacted := m.log.compacted.Load(); {
+	case r.StartRevision == 0 || r.StartRevision > header.Revision:
+	case r.StartRevision < compacted:
+		responses = append(responses, &etcdserverpb.WatchResponse{Canceled: true, CompactRevision: compacted})
+	default:
+		responses = append(responses, &etcdserverpb.WatchResponse{Events: []*mvccpb.Event{{Kv: changeAt(r.StartRevision)}}})
+		if r.ProgressNotify {
+			responses = append(responses, &etcdserverpb.WatchResponse{})
+		}
+	}
+
+	for _, response := range responses {
+		response.Header, response.WatchId = header, id
+		if err := stream.Send(response); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // fakeCluster is a store whose client is connected to some members.
@@ -196,6 +266,7 @@ type fakeCluster struct {
 
 func newFakeCluster(t *testing.T, members int, opts *etcdstore.Options, changes ...func(*clientv3.Config)) *fakeCluster {
 	log := &fakeLog{turn: make(chan struct{}, 1), revision: 1, lastLease: 1, records: map[string]*mvccpb.KeyValue{}}
+	log.newest.Store(1)
 	c, listeners := &fakeCluster{log: log}, map[string]*bufconn.Listener{}
 	var endpoints []string
 	for i := range members {

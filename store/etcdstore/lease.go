@@ -43,15 +43,41 @@ func (s *Store) Renew(ctx context.Context, l kv.Lease) error {
 	return err
 }
 
-// Alive implements [kv.Leaser].
+// Alive implements [kv.Leaser]. Before it returns false, it reads one key, to check that the answer
+// came from etcd's present leader.
 func (s *Store) Alive(ctx context.Context, l kv.Lease) (bool, error) {
-	resp, err := ask(ctx, s, func(ctx context.Context) (*clientv3.LeaseTimeToLiveResponse, error) {
-		return s.client.TimeToLive(ctx, leaseID(l))
-	})
-	if err != nil {
-		return false, err
+	// A leader whose disk stalls still answers after it was replaced, though it misses grants and renewals. Only the
+	// term of its answer shows that. It answers no read, so a read has the present term.
+	for term := uint64(0); ; {
+		answer, err := s.timeToLive(ctx, leaseID(l), term)
+		if err != nil {
+			return false, err
+		}
+		if answer.TTL >= 0 { // 0 in the last second, -1 afterwards
+			return true, nil
+		}
+
+		// The read has attempts of its own: one attempt may be too short for two round trips.
+		read, err := ask(ctx, s, func(ctx context.Context) (*clientv3.GetResponse, error) { return s.client.Get(ctx, s.recordKey("")) })
+		if err != nil {
+			return false, err
+		}
+		term = read.Header.GetRaftTerm()
+		if answer.GetRaftTerm() >= term {
+			return false, nil
+		}
 	}
-	return resp.TTL >= 0, nil // 0 in the last second, -1 afterwards
+}
+
+// timeToLive asks for a lease until the answer is from the given term of Raft, or a later one.
+func (s *Store) timeToLive(ctx context.Context, lease clientv3.LeaseID, term uint64) (*clientv3.LeaseTimeToLiveResponse, error) {
+	return ask(ctx, s, func(ctx context.Context) (*clientv3.LeaseTimeToLiveResponse, error) {
+		answer, err := s.client.TimeToLive(ctx, lease)
+		if err == nil && answer.GetRaftTerm() < term {
+			return nil, rpctypes.ErrLeaderChanged
+		}
+		return answer, err
+	})
 }
 
 // leaseID returns etcd's id of a lease. A lease that Grant did not return, such as one of another

@@ -160,7 +160,7 @@ func TestRenewWithRejectedToken(t *testing.T) {
 	lease, err := s.Grant(t.Context(), time.Hour)
 	must(t, err)
 
-	spoiled.Store(2)
+	spoiled.Store(4) // more than one attempt tries
 	must(t, s.Renew(t.Context(), lease))
 	if spoiled.Load() >= 0 {
 		t.Error("the renewal succeeds without a valid token")

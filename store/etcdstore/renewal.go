@@ -38,6 +38,10 @@ type renewal struct {
 	overdue *time.Timer
 }
 
+// immediateLogins is how often a renewal logs in again within one attempt, after its new token was rejected. The next
+// attempt can be too late for a host: it begins only when the request to the other server has timed out.
+const immediateLogins = 2
+
 // renew renews a lease once.
 func (s *Store) renew(ctx context.Context, lease clientv3.LeaseID) error {
 	if s.client.ActiveConnection() == nil { // a server in this process, without logins
@@ -46,7 +50,7 @@ func (s *Store) renew(ctx context.Context, lease clientv3.LeaseID) error {
 	}
 
 	deadline, _ := ctx.Deadline() // the last attempt may be longer than the others
-	for {
+	for rejections := 0; ; {
 		stream := s.currentRenewals()
 		ttl, err := stream.renew(ctx, lease, max(s.attemptTimeout, time.Until(deadline)))
 		switch {
@@ -59,8 +63,12 @@ func (s *Store) renew(ctx context.Context, lease clientv3.LeaseID) error {
 		case stream.worked.Load():
 			continue // its server is gone, or its token has expired; the next stream chooses a server and logs in
 		case s.client.Username != "" && needsLogin(err):
-			// A server can reject a new token, for example after a change of leader. Unwrapped, this is repeated.
-			return fmt.Errorf("the login is not valid: %v", err)
+			// A server can reject a new token, for example if it has not yet heard of it, or after a change of leader.
+			rejections++
+			if rejections <= immediateLogins {
+				continue
+			}
+			return fmt.Errorf("the login is not valid: %v", err) // unwrapped, this is repeated
 		}
 		return err
 	}

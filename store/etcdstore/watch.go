@@ -21,7 +21,11 @@ import (
 // [kv.ErrCompacted]. To notice that, a watch without changes reads one or two keys each second.
 //
 // The watches of a store share a stream, for which a client with a password logs in once. If a
-// watch fails on that stream or is slow to begin, further watches share a new one.
+// watch fails on that stream or is slow to begin, further watches share a new one. A watch that
+// was given up before it began keeps a goroutine until its server answers or the client is closed.
+//
+// If the client has several endpoints and no password, a watch without changes also leaves a server
+// that is more than a second behind the others, such as one whose disk stalls.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, prefix, from, yield); err != nil && ctx.Err() == nil {
@@ -50,6 +54,12 @@ func (p *position) advance(events []*clientv3.Event) {
 			p.lastDelete = event.Kv
 		}
 	}
+}
+
+// skipTo notes that the watch has no further changes up to a revision.
+func (p *position) skipTo(revision int64) {
+	p.after = max(p.after, revision)
+	p.newest = max(p.newest, revision)
 }
 
 // watch returns nil if it ended without an error.
@@ -138,8 +148,8 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	responses, stream, err := s.beginWatch(ctx, s.recordKey(prefix), at.after)
-	if err != nil {
+	w := &serverWatch{s: s, key: s.recordKey(prefix)}
+	if err := w.begin(ctx, at.after); err != nil {
 		return err
 	}
 	quiet := time.NewTimer(quietPeriod)
@@ -148,21 +158,19 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 	for len(waiting) < cap(waiting) {
 		select {
 		case <-quiet.C:
-			if err := s.awaitHistory(ctx, &at); err != nil {
+			if err := w.checkSilence(ctx, &at); err != nil {
 				return err
 			}
-		case resp, ok := <-responses:
-			switch {
-			case ctx.Err() != nil:
+		case resp, ok := <-w.responses:
+			if ctx.Err() != nil {
 				return ctx.Err()
-			case resp.CompactRevision != 0:
-				return fmt.Errorf("%w: watch: etcd has compacted the revisions before %d, but those after %d are needed", kv.ErrCompacted, resp.CompactRevision, at.after)
-			case resp.Err() != nil && certain(resp.Err()):
-				s.watchStream.leave(stream)
-				return readError(resp.Err())
-			case resp.Err() != nil, !ok:
-				s.watchStream.leave(stream)
-				return errDisconnected
+			}
+			if err := w.failure(resp, ok, at.after); err != nil {
+				return err
+			}
+			if resp.IsProgressNotify() {
+				at.skipTo(resp.Header.Revision)
+				continue
 			}
 			at.advance(resp.Events)
 			waiting <- resp.Events
@@ -170,28 +178,6 @@ func (s *Store) receive(ctx context.Context, prefix string, at position, waiting
 		quiet.Reset(quietPeriod)
 	}
 	return errConsumerBehind
-}
-
-// beginWatch returns the responses of a new watch, which ends with ctx, and the name of its stream. It gives up a server
-// that is slow to begin the watch.
-func (s *Store) beginWatch(ctx context.Context, key string, after int64) (clientv3.WatchChan, string, error) {
-	for wait := s.shortAttempts().wait; ; wait += wait / 2 {
-		stream := s.watchStream.current()
-		watching, cancel := context.WithCancel(withStream(ctx, stream))
-		late := time.AfterFunc(wait, cancel)
-		responses := s.client.Watch(clientv3.WithRequireLeader(watching), key, clientv3.WithRange(kv.PrefixEnd(key)), clientv3.WithRev(after+1))
-		if late.Stop() {
-			return responses, stream, nil
-		}
-
-		s.watchStream.leave(stream)
-		if err := s.usable(ctx); err != nil {
-			return nil, "", err
-		}
-		if s.isDisconnected() { // otherwise no request may come between: the client would choose the same servers again
-			return nil, "", errDisconnected
-		}
-	}
 }
 
 // awaitHistory is checkHistory for a running watch, which waits for as long as etcd does not answer.
