@@ -106,11 +106,14 @@ func TestWorkEndsAVerbOrSaysWhyNot(t *testing.T) {
 	})
 }
 
-// Once calls succeed and its link is ACTIVE, a source topic stays read-only only while the other topic is
+// Even if no message arrives, a source topic on an ACTIVE link stays read-only only while the other topic is
 // PENDING_SYNCHRONIZE or PENDING_STOPPED.
 func TestNoFenceOutlivesItsReversal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := drawHistory(t, func(*world, action) {})
+		if rapid.Bool().Draw(t, "no message arrives") {
+			w.fail("Send", errInjected)
+		}
 		w.rest()
 
 		for _, c := range w.clusters() {
