@@ -21,7 +21,8 @@ type mirrored struct {
 	byKey map[string][]item
 }
 
-// collisions finds mirror topics of two links that one cluster can't both have. It reports the first one of each link.
+// collisions finds mirror topics of two links that one cluster can't both have. It reports the first one of each link,
+// and the first that is an error.
 func (g *graphCheck) collisions() {
 	sets, prefixKeys := make([][]mirrored, len(g.flows)), make([]string, len(g.flows))
 	for i := range g.flows {
@@ -33,13 +34,13 @@ func (g *graphCheck) collisions() {
 		sets[i] = mirroredBy(f)
 
 		for _, j := range g.hosted[f.To] {
-			if j >= i || f.clashes || !g.spends(1) {
+			if j >= i || !f.needsComparing() || !g.spends(1) {
 				break
 			}
 			a, b := prefixKeys[j], prefixKeys[i]
 			sharesPrefix := f.Prefix != "" && f.Prefix == g.flows[j].Prefix // which identities reports
-			if !sharesPrefix && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) && g.collide(sets[j], sets[i]) {
-				break
+			if !sharesPrefix && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a)) {
+				g.collide(sets[j], sets[i])
 			}
 		}
 	}
@@ -61,12 +62,13 @@ func mirroredBy(f *flow) (sets []mirrored) {
 	return sets
 }
 
-// collide reports a collision of two links at the later one, and returns whether there is one.
-func (g *graphCheck) collide(earlier, later []mirrored) bool {
+// collide reports a collision of two links at the later one.
+func (g *graphCheck) collide(earlier, later []mirrored) {
 	for _, a := range earlier {
 		for _, b := range later {
-			if !g.compares(a.set, b.set) {
-				return false
+			bothAsked := a.set == a.asked && b.set == b.asked
+			if b.mayClash && !bothAsked || !g.compares(a.set, b.set) {
+				return
 			}
 			ofA, ofB, found := g.collision(a, b)
 			if !found {
@@ -77,15 +79,15 @@ func (g *graphCheck) collide(earlier, later []mirrored) bool {
 			}
 
 			paths := pathText(ofA, a.flow) + "; " + pathText(ofB, b.flow)
-			if a.set == a.asked && b.set == b.asked {
+			if bothAsked {
 				g.addProblem(ruleGraphCollision, b.flow, kNone, "the names of two mirror topics differ only in dots and underscores: "+paths)
 			} else {
 				g.addProblem(ruleGraphContested, b.flow, kTopicFilters, "two links may create mirror topics whose names differ only in dots and underscores, and the second one fails: "+paths)
 			}
-			return true
+			b.noteClash(bothAsked)
+			return
 		}
 	}
-	return false
 }
 
 // collision returns two source topics whose mirror topics collide. It looks for an item of short that covers one of long.

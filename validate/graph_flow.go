@@ -41,9 +41,22 @@ type flow struct {
 	// auto has the topics that auto-create mirrors, asked those that are mirrored on
 	// request. Each may be nil.
 	auto, asked *region
-	// clashes means that it has a mirror topic of an earlier link.
-	clashes bool
+	// clashes means that an error says that an earlier link has one of its mirror topics, and mayClash that a warning
+	// or an info says so. After the latter only an error is looked for, which must not depend on the order of the links.
+	clashes, mayClash bool
 }
+
+// noteClash records that a problem is reported about the names of its mirror topics.
+func (f *flow) noteClash(isError bool) {
+	if isError {
+		f.clashes = true
+	} else {
+		f.mayClash = true
+	}
+}
+
+// needsComparing reports whether another link can still add a problem about the names of its mirror topics.
+func (f *flow) needsComparing() bool { return !f.clashes && (!f.mayClash || f.asked != nil) }
 
 func (f *flow) sets() []*region {
 	return slices.DeleteFunc([]*region{f.asked, f.auto}, func(r *region) bool { return r == nil })

@@ -78,6 +78,24 @@ func TestGraph(t *testing.T) {
 	}
 }
 
+// A warning about a link with auto-create hides no error between two other links, wherever that link stands.
+func TestGraphFindsAnErrorInAnyOrder(t *testing.T) {
+	for want, topic := range map[link.Code]string{"graph-topic-taken": "orders.eu", "graph-topics-collide": "orders_eu"} {
+		rivals := []GraphLink{
+			{Name: "one", From: "east", To: "hub", Mirrors: []string{"orders.eu"}},
+			{Name: "two", From: "west", To: "hub", Mirrors: []string{topic}},
+		}
+		for selected, topics := range map[string]*FilterSet{"all topics": everyTopic, "one topic": topicFilter(incl("orders.eu"))} {
+			for place := range len(rivals) + 1 {
+				problems := Graph(slices.Insert(slices.Clone(rivals), place, GraphLink{Name: "auto", From: "north", To: "hub", Topics: topics}))
+				if !slices.ContainsFunc(problems, func(p Problem) bool { return p.Code == want }) {
+					t.Errorf("auto-create of %s at place %d gives %v, want %s too", selected, place, problems, want)
+				}
+			}
+		}
+	}
+}
+
 // mesh links n clusters both ways, each link excluding what others mirror.
 func mesh(n int) (links []GraphLink) {
 	rules := []filterRule{incl("*")}
@@ -151,8 +169,8 @@ func TestGraphAgainstSimulation(t *testing.T) {
 		}
 		want := simulate(links)
 		for _, code := range []link.Code{ruleGraphOwner.Code, ruleGraphContested.Code, ruleGraphPrefixMet.Code, ruleGraphEcho.Code, ruleGraphCycle.Code, ruleGraphChain.Code} {
-			// Of several clashes of one link only the first is told.
-			if code == ruleGraphOwner.Code || code == ruleGraphContested.Code || code == ruleGraphPrefixMet.Code {
+			// Of several possible clashes of one link only the first is told.
+			if code == ruleGraphContested.Code || code == ruleGraphPrefixMet.Code {
 				if got[code] && !want[code] {
 					t.Fatalf("%s is told: %+v", code, links)
 				}
