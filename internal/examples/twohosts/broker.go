@@ -1,8 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
-	"math"
+	"errors"
 	"sync"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
@@ -61,21 +62,58 @@ func (b *broker) produce(ctx context.Context, topic string, partition int, key, 
 	return b.WriteShared(ctx, topic, func() error { return b.log.Produce(ctx, topic, partition, key, value) })
 }
 
-// consume returns all records of a partition.
-func (b *broker) consume(ctx context.Context, topic string, partition int) ([]memlog.Record, error) {
-	entries, err := b.log.Read(ctx, topic, partition, 0, math.MaxInt)
+// pageBytes is about how much of a partition a consumer's request has in memory.
+const pageBytes = 1 << 20
+
+var errRecordsRemoved = errors.New("records were removed while the partition was read")
+
+// readPages calls use for each page of a partition's records, and never for an empty page. It stops after the page that
+// reaches the present end, because producers can be faster than use.
+//
+// The pages are no snapshot: retention, a restore or a new topic can come between two of them. So each read begins with
+// the last record of the one before, which must be unchanged.
+func (b *broker) readPages(ctx context.Context, topic string, partition int, use func([]memlog.Record) error) error {
+	ends, err := b.log.EndOffsets(ctx, []string{topic})
+	if err != nil {
+		return err
+	}
+	var end int64 // for a missing partition, Read returns the error
+	if partition >= 0 && partition < len(ends[topic]) {
+		end = ends[topic][partition]
+	}
+
+	entries, err := b.log.Read(ctx, topic, partition, 0, pageBytes)
+	for err == nil && len(entries) > 0 {
+		records := make([]memlog.Record, len(entries))
+		for i, e := range entries {
+			records[i], err = memlog.Decode(e)
+			if err != nil {
+				return err
+			}
+		}
+		if err := use(records); err != nil {
+			return err
+		}
+
+		last := entries[len(entries)-1]
+		if last.Offset+1 >= end {
+			return nil
+		}
+		entries, err = b.readAfter(ctx, topic, partition, last)
+	}
+	return err
+}
+
+// readAfter returns the page that follows an entry, or errRecordsRemoved if the partition no longer has that entry.
+func (b *broker) readAfter(ctx context.Context, topic string, partition int, last host.Entry) ([]host.Entry, error) {
+	entries, err := b.log.Read(ctx, topic, partition, last.Offset, len(last.Data)+pageBytes)
 	if err != nil {
 		return nil, err
 	}
-
-	records := make([]memlog.Record, len(entries))
-	for i, e := range entries {
-		records[i], err = memlog.Decode(e)
-		if err != nil {
-			return nil, err
-		}
+	if len(entries) == 0 || entries[0].Offset != last.Offset || !bytes.Equal(entries[0].Data, last.Data) {
+		return nil, errRecordsRemoved
 	}
-	return records, nil
+	return entries[1:], nil
 }
 
 // delete deletes a topic, and its mirror topic in the store.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"strconv"
 
@@ -105,22 +106,60 @@ func (b *broker) serveProduce(_ http.ResponseWriter, r *http.Request, topic stri
 	return b.produce(r.Context(), topic, partition, nil, value)
 }
 
-// serveConsume returns the values of a partition.
+// serveConsume returns the values of a partition as a JSON array, or null if it has none.
 func (b *broker) serveConsume(w http.ResponseWriter, r *http.Request, topic string) error {
 	partition, err := partitionOf(r)
 	if err != nil {
 		return err
 	}
-	records, err := b.consume(r.Context(), topic, partition)
+
+	answer := valueWriter{w: w}
+	err = b.readPages(r.Context(), topic, partition, answer.writePage)
+	if err == nil {
+		return answer.close()
+	}
+	if !answer.hasBegun {
+		return err
+	}
+
+	// The status 200 is sent, so only a broken connection tells the client that values are missing.
+	if r.Context().Err() == nil {
+		slog.Warn("the answer to a consumer is broken off", "topic", topic, "partition", partition, "error", err)
+	}
+	panic(http.ErrAbortHandler)
+}
+
+// valueWriter writes the values of records as one JSON array.
+type valueWriter struct {
+	w        io.Writer
+	hasBegun bool
+}
+
+func (v *valueWriter) writePage(records []memlog.Record) error {
+	values := make([]string, len(records))
+	for i, record := range records {
+		values[i] = string(record.Value)
+	}
+	array, err := json.Marshal(values)
 	if err != nil {
 		return err
 	}
 
-	var values []string
-	for _, record := range records {
-		values = append(values, string(record.Value))
+	if v.hasBegun {
+		array[0] = ',' // in place of the opening bracket
 	}
-	return json.NewEncoder(w).Encode(values)
+	v.hasBegun = true
+	_, err = v.w.Write(array[:len(array)-1]) // without the closing bracket
+	return err
+}
+
+func (v *valueWriter) close() error {
+	end := "null\n"
+	if v.hasBegun {
+		end = "]\n"
+	}
+	_, err := io.WriteString(v.w, end)
+	return err
 }
 
 func (b *broker) serveDelete(_ http.ResponseWriter, r *http.Request, topic string) error {

@@ -38,6 +38,7 @@ func TestBothStoragesServeClients(t *testing.T) {
 		b.use(links)
 		t.Run("topics", func(t *testing.T) { testTopics(client{t, b}) })
 		t.Run("retention", func(t *testing.T) { testRetention(client{t, b}) })
+		t.Run("pages", func(t *testing.T) { testPages(t, log) })
 	}
 
 	t.Run("memory", func(t *testing.T) { test(t, &memoryStorage{}) })
