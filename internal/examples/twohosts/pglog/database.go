@@ -44,9 +44,11 @@ func Open(ctx context.Context, config *pgxpool.Config, clusterID string) (*Datab
 		return nil, err
 	}
 
-	single := config.Copy()
-	single.MaxConns, single.MinConns, single.MinIdleConns = 1, 0, 0
-	lease, err := newPool(ctx, single)
+	// The lease uses one connection at a time. But the pool keeps the place of a silent one for up to 15 seconds after
+	// the call has given up, and a standby takes over sooner.
+	small := config.Copy()
+	small.MaxConns, small.MinConns, small.MinIdleConns = 2, 0, 0
+	lease, err := newPool(ctx, small)
 	if err != nil {
 		data.Close()
 		return nil, err
@@ -72,6 +74,12 @@ func newPool(ctx context.Context, config *pgxpool.Config) (*pgxpool.Pool, error)
 	// scans that remain then look costly, and must not be compiled.
 	conn.RuntimeParams["enable_seqscan"] = "off"
 	conn.RuntimeParams["jit"] = "off"
+
+	// A deletion is one statement of any size. Under a limit, each attempt would be rolled back at the same point.
+	conn.RuntimeParams["statement_timeout"] = "0"
+
+	// Some calls have no deadline and hold the lock of a topic, so they must notice that the database's machine has died.
+	conn.DialFunc = limitSilence(conn.DialFunc)
 
 	// A canceled statement may take a moment to finish, because giving it up costs the connection.
 	conn.BuildContextWatcherHandler = func(c *pgconn.PgConn) ctxwatch.Handler {

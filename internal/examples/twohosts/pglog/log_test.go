@@ -27,6 +27,8 @@ func TestLog(t *testing.T) {
 		"commits are synchronous":                   testSynchronousCommits,
 		"a read stops at its limit":                 testReadLimit,
 		"a read of a table that has grown is cheap": testReadAfterGrowth,
+		"a silent connection costs no lease":        testLeaseBesideMutedConnection,
+		"a deletion outlasts a statement_timeout":   testDeletionUnderStatementTimeout,
 	})
 }
 
@@ -211,6 +213,31 @@ func testReadAfterGrowth(f *fixture) {
 	f.values(f.log)
 	if n := scannedRows() - before; n < 300 || n > 600 {
 		f.Errorf("a read of 300 records scans %d rows", n)
+	}
+}
+
+// The trigger makes ten records as slow to delete as very many.
+func testDeletionUnderStatementTimeout(f *fixture) {
+	f.check(errorOf(f.log.db.data.Exec(f.ctx, `
+		create function pglog.pause() returns trigger language plpgsql as 'begin perform pg_sleep(0.015); return old; end';
+		create trigger pause before delete on pglog.records for each row execute function pglog.pause();
+		alter role current_user set statement_timeout = '100ms'`)))
+	log := &Log{db: f.open(f.config), owner: f.log.owner} // its connections get the role's new setting
+
+	for n := range 30 {
+		f.check(f.produce(fmt.Sprint(n)))
+	}
+	if err := log.Trim(f.ctx, "t", 0, 10); err != nil {
+		f.Errorf("Trim returns %v", err)
+	}
+	if err := log.Cut(f.ctx, "t", 0, 20); err != nil {
+		f.Errorf("Cut returns %v", err)
+	}
+	f.has(f.log, "10", "11", "12", "13", "14", "15", "16", "17", "18", "19")
+
+	f.check(log.DeleteTopic(f.ctx, "t"))
+	if topics, err := f.log.Topics(f.ctx); err != nil || len(topics) > 0 {
+		f.Errorf("after DeleteTopic, the topics are %q, %v; want none", topics, err)
 	}
 }
 
