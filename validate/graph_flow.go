@@ -34,6 +34,10 @@ type GraphLink struct {
 	At link.Pointer
 }
 
+func (l *GraphLink) isBidirectional() bool {
+	return l.Shape == BidirectionalOutbound || l.Shape == BidirectionalInbound
+}
+
 // flow is a link with the topics and groups that it copies.
 type flow struct {
 	*GraphLink

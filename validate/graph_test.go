@@ -341,3 +341,59 @@ func TestGraphOf(t *testing.T) {
 	}))
 	sameBriefs(t, []brief{{ruleGraphEcho.Code, "/0", "auto.create.mirror.topics.filters"}}, problems)
 }
+
+// Doing what a hint of Graph says ends its problem, and keeps what the links are for.
+func TestGraphHints(t *testing.T) {
+	const a, b, c = "cluster-a", "cluster-b", "cluster-c"
+	syncing := func(mode, filters string) []GraphLink {
+		var halves []Definition
+		for _, ends := range [][2]string{{a, b}, {b, a}} {
+			r := link.NewCreateRequest(dest("link.mode", mode, "consumer.offset.sync.enable", "true", "consumer.offset.group.filters", filters)...)
+			r.SourceClusterID, r.RemoteClusterID = ends[1], ends[1]
+			halves = append(halves, Definition{Request: r, Options: Options{Name: "dr", LocalCluster: ends[0]}})
+		}
+		return GraphOf(halves)
+	}
+	first := GraphLink{Name: "x", From: a, To: b, Mirrors: []string{"orders"}}
+	for name, row := range map[string]struct {
+		wrong     []GraphLink
+		code      link.Code
+		words     string
+		corrected []GraphLink
+	}{
+		"offsets of a bidirectional link": {
+			syncing("BIDIRECTIONAL", allGroups), "graph-offsets-both-ways", `"topicTypes":["LOCAL_MIRROR"] to each entry`,
+			syncing("BIDIRECTIONAL", strings.Replace(allGroups, "}", `,"topicTypes":["LOCAL_MIRROR"]}`, 1)),
+		},
+		"offsets of two one-way links": {
+			syncing("DESTINATION", allGroups), "graph-offsets-both-ways", "only the groups that read from its source",
+			[]GraphLink{{From: a, To: b, Groups: groupFilter(incl("app"))}, {From: b, To: a, Groups: groupFilter(incl("shop"))}},
+		},
+		"echo": {
+			[]GraphLink{{From: a, To: b, Prefix: "a.", Topics: everyTopic}, {From: b, To: a, Prefix: "b.", Topics: everyTopic}},
+			"graph-echo", "to each link of the cycle",
+			[]GraphLink{
+				{From: a, To: b, Prefix: "a.", Topics: topicFilter(incl("*"), exclAll("b."))},
+				{From: b, To: a, Prefix: "b.", Topics: topicFilter(incl("*"), exclAll("a."))},
+			},
+		},
+		"echo of a link without a prefix": {
+			[]GraphLink{first, {From: b, To: a, Prefix: "b.", Topics: everyTopic}}, "graph-echo", "exclude the topics that they copy",
+			[]GraphLink{first, {From: b, To: a, Prefix: "b.", Topics: topicFilter(incl("*"), excl("orders"))}},
+		},
+		"chain with a prefix": {
+			[]GraphLink{first, {From: b, To: c, Prefix: "b.", Topics: everyTopic}},
+			"graph-chain-with-prefix", "exclude the mirror topics from auto-create and mirror them by request",
+			[]GraphLink{first, {From: b, To: c, Prefix: "b.", Topics: topicFilter(incl("*"), excl("orders")), Mirrors: []string{"orders"}}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := Graph(row.wrong); codesOf(got) != string(row.code) || !strings.Contains(got[0].Hint, row.words) {
+				t.Errorf("got %+v, want %s with %q in its hint", got, row.code, row.words)
+			}
+			if got := Graph(row.corrected); got != nil {
+				t.Errorf("the corrected links have %v", got)
+			}
+		})
+	}
+}
