@@ -112,7 +112,7 @@ func TestMissingDialer(t *testing.T) {
 	if !errors.Is(err, store.ErrPeerUnreachable) || !strings.Contains(err.Error(), "has no Dialer") {
 		t.Error(err)
 	}
-	if answer := store.APIError(err, link.Edition{}); answer.Status != 400 || !strings.Contains(answer.Body.Message, "has no Dialer") {
+	if answer := store.APIError(err, link.Edition{}); answer.Status != 400 || answer.Retryable || !strings.Contains(answer.Body.Message, "has no Dialer") {
 		t.Errorf("the API answers %+v", answer)
 	}
 }

@@ -46,7 +46,8 @@ type Reply struct {
 	// Err is the reason why the call failed, nil on success. A verb that is rejected for some
 	// topics is a success; Body has the rejections.
 	Err error
-	// Retryable reports whether the same request may succeed a little later.
+	// Retryable reports whether the same request may succeed a little later, as when the other cluster
+	// can't be reached. It is false if that cluster rejects the login, or if this one has no [Dialer].
 	Retryable bool
 	// Problems are the warnings and infos about an accepted request, which the API's
 	// answer does not have.

@@ -146,6 +146,7 @@ func TestAPIError(t *testing.T) {
 		{"stopped", rejection(codes.AlreadyStopped), "", 400, 400, "words", false},
 		{"renamed", rejection(codes.TopicRenaming), "", 400, 40035, "words", false},
 		{"peer away", rejection(codes.PeerUnreachable), "", 400, 400, "words", true},
+		{"peer unreachable", &Refusal{Kind: ErrPeerUnreachable, Message: "No route."}, "", 400, 400, "No route.", true},
 		{"bad name", problems.Err(), "", 400, 400, "Invalid Cluster Link Name.", false},
 		{"stale", checkRevision(1, 2), "", 412, 412, "The resource is at another revision than the request demands.", false},
 		{"conflict", kv.ErrConflict, "", 500, 50003, "The resource was changed by another request.", true},
