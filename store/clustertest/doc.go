@@ -12,6 +12,8 @@
 // Under [Pace].Clock, the world moves in steps of at least a second, unless a client sends a request. So
 // sleep a second or more before you look for copied records. Each record still gets the clock's exact time.
 //
+// The clusters check no login: [World.SetRefused] rejects one, and [World.LinkConfigs] shows which one a client has sent.
+//
 // Records are only counted, and a log only grows. [World.UseKafkaLogs] adds retention, compaction,
 // transactions and elections.
 //
