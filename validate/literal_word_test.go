@@ -3,6 +3,7 @@ package validate
 import (
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -128,5 +129,30 @@ func TestUnreadableACLFilterHasTheNumberOfItsEntry(t *testing.T) {
 	_, err := ParseACLFilters(strings.Replace(allACLs, "]}", `,"wonder",7]}`, 1))
 	if !errors.Is(err, ErrFilter) || !strings.HasSuffix(err.Error(), "acl.filters: entry 2 can't be read") {
 		t.Errorf("the error is %v, want ErrFilter with only the entry's number", err)
+	}
+}
+
+// A template may have these values, and a request to a cluster may not.
+func TestStandInsThatAServerRejects(t *testing.T) {
+	const certificate = "-----BEGIN CERTIFICATE-----\nYOUR_CERTIFICATE\n-----END CERTIFICATE-----"
+	example, err := os.ReadFile("testdata/seed/destination_initiated_link.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	filledIn := strings.NewReplacer("<Kafka API Key>", "xxx", "<Kafka API Secret>", "xxx").Replace(string(example))
+
+	for name, request := range map[string]*link.CreateRequest{
+		"address":         link.NewCreateRequest("bootstrap.servers", "YOUR_HOST:YOUR_PORT"),
+		"PEM text":        link.NewCreateRequest(dest("security.protocol", "SSL", "ssl.truststore.type", "PEM", "ssl.truststore.certificates", certificate)...),
+		"the API's login": link.DecodeCreateRequest([]byte(filledIn)),
+	} {
+		t.Run(name, func(t *testing.T) {
+			if problems := Create(request, nil); !problems.Valid() {
+				t.Errorf("as a template: %v, want no error", problems)
+			}
+			if problems := Create(request, &Options{Literal: true}); problems.Valid() {
+				t.Errorf("under Literal: %q, want an error", codesOf(problems))
+			}
+		})
 	}
 }
