@@ -378,7 +378,8 @@ func TestGraphHints(t *testing.T) {
 			},
 		},
 		"echo of a link without a prefix": {
-			[]GraphLink{first, {From: b, To: a, Prefix: "b.", Topics: everyTopic}}, "graph-echo", "exclude the topics that they copy",
+			[]GraphLink{first, {From: b, To: a, Prefix: "b.", Topics: everyTopic}},
+			"graph-echo", "exclude the topics that they copy",
 			[]GraphLink{first, {From: b, To: a, Prefix: "b.", Topics: topicFilter(incl("*"), excl("orders"))}},
 		},
 		"chain with a prefix": {

@@ -20,6 +20,13 @@ func TestPlaceAndCure(t *testing.T) {
 		{[]string{"fetch.max.bytes", "5MB"}, codeValue, "/configs/0/value", "Use only digits, without a unit."},
 		{[]string{"topics.include", "a.*", "topics.exclude", ".*"}, codeNothing, "/configs/1/value", "Narrow topics.exclude."},
 		{[]string{"topics.include", "__x"}, codeNothing, "/configs/0/value", "Narrow topics.exclude."},
+		{[]string{"groups.include", ""}, codeBlank, "/configs/0/value", "Remove groups.include, and set groups.exclude=.* to copy no offsets."},
+		{[]string{"acls.exclude", ".*"}, codeBlank, "/configs/0/value", "Remove acls.exclude, and list the ACLs that both clusters should have in acls.include."},
+		{
+			[]string{"groups.include", "a{1,3}|b{2}"},
+			codeNothing, "/configs/0/value",
+			"Rewrite the expression without commas, because each comma begins a new one. Use xx?x? for x{1,3}, and (a|b) for (a,b).",
+		},
 		{[]string{"topics.include", "a b"}, codeNothing, "/configs/0/value", ""},
 	} {
 		found := Check(link.NewCreateRequest(c.settings...), false)[1:] // the first is about early access
