@@ -40,7 +40,7 @@ func alarms(t *testing.T, edition, file string) validate.Problems {
 	t.Helper()
 	var opts validate.Options
 	opts.Edition = editionOf(t, &cluster{edition: edition})
-	items := reader.Read("link.properties", []byte(file), reader.Properties)
+	items := reader.ReadFile("link.properties", []byte(file), reader.Properties).Links()
 	if len(items) != 1 {
 		t.Fatalf("%d definitions in %s", len(items), file)
 	}
