@@ -46,7 +46,7 @@ var corrections = map[link.Code][]edit{
 	"unknown-connection-mode":           {set("connection.mode", "OUTBOUND")},
 	"source-inbound":                    {set("connection.mode", "OUTBOUND"), set("bootstrap.servers", "broker-b.example.com:9092")},
 	"remote-mode-without-bidirectional": {remove("remote.link.connection.mode")},
-	"both-inbound":                      {set("remote.link.connection.mode", "OUTBOUND")},
+	"both-inbound":                      {remove("remote.link.connection.mode")},
 
 	// Keys.
 	"unknown-key":         {remove("retention.plan")},
@@ -106,7 +106,7 @@ var corrections = map[link.Code][]edit{
 	"bootstrap-loopback":            {set("bootstrap.servers", exampleAddress)},
 	"bootstrap-web-address":         {replace("https://", "")},
 	"bootstrap-odd-port":            {replace(":2181", ":9092")},
-	"bootstrap-scheme-differs":      {addPlainLogin},
+	"bootstrap-scheme-differs":      {replace("SASL_SSL://", ""), addPlainLogin},
 	"bootstrap-odd-host":            {replace("SASL_SSL:", ""), addPlainLogin},
 	"bootstrap-of-other-cluster":    {replace("lkc-c3333", "lkc-b2222")},
 	"bootstrap-switchover-address":  {set("bootstrap.servers", "pkc-0example.eu-west-1.aws.confluent.cloud:9092")},
@@ -128,7 +128,7 @@ var corrections = map[link.Code][]edit{
 	"sasl-mechanism-missing-for-login": {set("sasl.mechanism", "PLAIN")},
 	"sasl-jaas-missing":                {set("sasl.jaas.config", examplePlainLogin)},
 	"sasl-jaas-not-here": {
-		set("sasl.jaas.config", `com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="/etc/kafka/link.keytab" principal="link@EXAMPLE.COM";`),
+		set("sasl.jaas.config", `com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true keyTab="/etc/kafka/link.keytab" principal="link@EXAMPLE.COM";`),
 	},
 	"sasl-wrong-module":     {replace("scram.ScramLoginModule", "plain.PlainLoginModule")},
 	"sasl-unknown-module":   {replace("PlainLoginModule", "org.apache.kafka.common.security.plain.PlainLoginModule")},
@@ -148,6 +148,7 @@ var corrections = map[link.Code][]edit{
 	"class-of-other-mechanism":    {remove("sasl.login.callback.handler.class")},
 	"sasl-unused":                 {set("security.protocol", "SASL_SSL")},
 	"sasl-mechanism-unused":       {set("security.protocol", "SASL_SSL"), set("sasl.jaas.config", examplePlainLogin)},
+	"local-on-destination":        {replace("local.", ""), addPlainLogin},
 	"jaas-empty":                  {set("sasl.jaas.config", examplePlainLogin)},
 	"jaas-malformed":              {replace(`wonder\"`, `wonder\";`)},
 	"jaas-two-modules":            {replace(` org.apache.kafka.common.security.plain.PlainLoginModule required username=\"alice\" password=\"wonder\";`, "")},
@@ -251,5 +252,7 @@ var corrections = map[link.Code][]edit{
 	"kafka-mirror-acl-rule":         {replace(";READ", ";.*;READ")},
 	"kafka-mirror-no-bootstrap":     {replace("topics.include", "bootstrap.servers=b.example.com:9092\ntopics.include")},
 	"kafka-mirror-glob":             {replace("*", ".*")},
+	"kafka-mirror-matches-nothing":  {replace("{1,4}", "[0-9]?[0-9]?[0-9]?")},
+	"kafka-mirror-blank-filter":     {replace("groups.include=", "groups.exclude=.*")},
 	"kafka-mirror-takes-everything": {replace(":9092", ":9092\ntopics.include=orders\ngroups.include=billing\nacls.include=TOPIC;orders")},
 }
