@@ -55,7 +55,7 @@ func TestLiteralTopicNames(t *testing.T) {
 	}{
 		{"stand-in", "tba", "", true},
 		{"stand-in in both names", "app.todo.events", "app.todo.events", true},
-		{"legal name with points", "a...b", "", true},
+		{"legal name with points", "a-...", "", true},
 		{"variable", "${TOPIC}", "", false},
 		{"reference to a provider", "${file:/etc/link:topic}", "", false},
 		{"path", "../../tba", "", false},
@@ -80,7 +80,7 @@ func TestLiteralTopicNames(t *testing.T) {
 // The prefix counts towards the length, whatever the name of the source topic looks like.
 func TestLiteralTopicNameWithPrefix(t *testing.T) {
 	host := &Current{Configs: []link.Config{link.NewConfig("cluster.link.prefix", "east.")}}
-	for _, start := range []string{"plum.", "todo.", "a...b"} {
+	for _, start := range []string{"plum.", "todo.", "a-..."} {
 		request := &link.CreateMirrorRequest{SourceTopicName: start + strings.Repeat("a", 243)}
 		if got := codesOf(CreateMirror(host, request, &Options{Literal: true})); got != string(ruleMirrorLength.Code) {
 			t.Errorf("a name of 248 characters that begins with %s has the problems %q", start, got)
@@ -113,8 +113,8 @@ func TestNamesInAStoredFilter(t *testing.T) {
 
 	// Read as names, these would not exclude what they were meant to.
 	for key, names := range map[string][]string{
-		topics: {"${TOPIC}", "$TOPIC", "<topic>", "tba.${ENV}", "***", "..."},
-		groups: {"${GROUP}", "<group>", "{{group}}", "$Default-${ENV}", "$(group)", "***", "..."},
+		topics: {"${TOPIC}", "$TOPIC", "<topic>", "tba.${ENV}", "orders-...", "***", "..."},
+		groups: {"${GROUP}", "<group>", "{{group}}", "$Default-${ENV}", "$(group)", "app/$Default", "***", "..."},
 	} {
 		for _, name := range names {
 			_, err := ParseLocalFilterSet(key, allBut(key, name))
