@@ -37,7 +37,7 @@ func (c *checker) acls(config *link.Config, value string) {
 				break
 			}
 			if _, err := regexp.Compile(text); err != nil && (i == 1 || i == 2) {
-				c.at(codeACL, config, "the "+field.name+" "+text+" is not a regular expression", order)
+				c.at(codeACL, config, "the "+field.name+" "+text+" is not a regular expression", "Use a regular expression, in which .* matches any text.")
 				break
 			}
 			if i == 1 && strings.Contains(text, ",") {

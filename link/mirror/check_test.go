@@ -17,6 +17,7 @@ func TestPlaceAndCure(t *testing.T) {
 		{[]string{"topics.includ", "a"}, codeUnknown, "/configs/0/name", "Rename it to topics.include."},
 		{[]string{"topics.include", "a", "topics.include", "b"}, codeTwice, "/configs/1/name", ""},
 		{[]string{"security.protocol", "TLS"}, codeValue, "/configs/0/value", "See the accepted values: linkctl keys --edition kafka:4.5 security.protocol"},
+		{[]string{"acls.include", "TOPIC;orders;*"}, codeACL, "/configs/0/value", "Use a regular expression, in which .* matches any text."},
 		{[]string{"fetch.max.bytes", "5MB"}, codeValue, "/configs/0/value", "Use only digits, without a unit."},
 		{[]string{"topics.include", "a.*", "topics.exclude", ".*"}, codeNothing, "/configs/1/value", "Narrow topics.exclude."},
 		{[]string{"topics.include", "__x"}, codeNothing, "/configs/0/value", "Narrow topics.exclude."},

@@ -52,7 +52,7 @@ func TestWhatStaysKnown(t *testing.T) {
 		again   = "mirror-over-stopped-topic"
 	)
 	for _, s := range []sequence{
-		{"the hint names the verbs that work", []string{look, mirror, restore}, []string{"3 " + refused + "...Possible in this status: promote, failover, pause"}},
+		{"the hint names the verbs that work", []string{look, mirror, restore}, []string{"3 " + refused + "...Remove the verb, or wait until the topic has a status that allows it. Possible in this status: promote, failover, pause"}},
 		{"another topic", []string{look, mirror, "confluent kafka mirror pause prices" + west, restore}, []string{"4 " + refused}},
 		{"a topic in a variable", []string{look, mirror, `confluent kafka mirror pause "$T"` + west, restore}, nil},
 		{"a pattern", []string{look, mirror, `curl -X POST https://h/kafka/v3/clusters/lkc-b/links/west/mirrors:pause -d '{"mirror_topic_name_pattern":"o.*"}'`, restore}, nil},

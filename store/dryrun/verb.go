@@ -199,5 +199,5 @@ func legal(status link.MirrorStatus) string {
 			names = append(names, string(v))
 		}
 	}
-	return "Possible in this status: " + strings.Join(names, ", ") + "."
+	return "Remove the verb, or wait until the topic has a status that allows it. Possible in this status: " + strings.Join(names, ", ") + "."
 }
