@@ -156,3 +156,24 @@ func (v *topicVerb) explainOtherLink(err error) error {
 	}
 	return refuse(rejected, "Topic '%s' on the other cluster is a mirror topic of another link. If it has stopped, delete that link to reverse it over this one.", v.topic)
 }
+
+// explainNoAnswer corrects a rejection for an unreachable peer if waiting won't help: the peer rejects the login, or this
+// cluster has no Dialer. The state machine knows only that there was no answer.
+func (v *topicVerb) explainNoAnswer(err error) error {
+	rejected, ok := errors.AsType[*fsm.TransitionError](err)
+	if !ok || rejected.Code != codes.PeerUnreachable {
+		return err
+	}
+
+	var lasting *Refusal
+	switch name := v.change.link.Name; {
+	case errors.Is(v.peerErr, ErrPeerRefused):
+		lasting = refuse(rejected, "The other cluster of '%s' rejects the link's login.", name)
+	case errors.Is(v.peerErr, ErrPeerUnreachable) && !APIError(v.peerErr, link.Edition{}).Retryable:
+		lasting = refuse(rejected, "The other cluster of '%s' can't be reached, because this server has no Dialer (store.Options).", name)
+	default:
+		return err
+	}
+	lasting.Retryable = false
+	return lasting
+}

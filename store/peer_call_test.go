@@ -117,6 +117,27 @@ func TestMissingDialer(t *testing.T) {
 	}
 }
 
+func TestAReversalWithoutADialerIsNotRetryable(t *testing.T) {
+	backend := memstore.New(nil)
+	peer := agreeable()
+	peer.HalfErr = store.ErrLinkNotFound
+	connected, err := store.New("a", backend, &store.Options{Dialer: dialer{peer}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, linkErr := connected.CreateLink(t.Context(), "L", bidirectional("b"), nil)
+	_, mirrorErr := connected.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
+	alone, err := store.New("a", backend, nil)
+	if err := errors.Join(linkErr, mirrorErr, err); err != nil {
+		t.Fatal(err)
+	}
+
+	_, err = alone.AlterMirror(t.Context(), "L", "T", link.ReverseAndStart, nil)
+	if answer := store.APIError(err, link.Edition{}); answer.Status != 400 || answer.Retryable || !strings.Contains(answer.Body.Message, "has no Dialer") {
+		t.Errorf("the API answers %+v", answer)
+	}
+}
+
 // A peer can ask for topics although nothing can be written.
 func TestPeerTopicOnlyReads(t *testing.T) {
 	s := newScene(t, store.Options{})

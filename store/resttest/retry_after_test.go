@@ -1,11 +1,15 @@
 package resttest_test
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/resttest"
 )
@@ -48,5 +52,46 @@ func TestRetryAfterInAnOutage(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// A verb's rejection is part of an answer with the status 200, so only a Go program sees whether to repeat it.
+func TestAVerbIsRetryableOnlyInAnOutage(t *testing.T) {
+	for _, tt := range []struct {
+		name        string
+		fault       func(*clustertest.T)
+		isRetryable bool
+		message     string
+	}{
+		{"cut network", func(w *clustertest.T) { w.Cut("east", "west") }, true, "can't be reached"},
+		{"rejected login", func(w *clustertest.T) {
+			w.SetRefused("west", "east", true)
+			w.SetRefused("east", "west", true)
+		}, false, "rejects the link's login"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			w := clustertest.NewT(t, "east", "west")
+			w.Link("dr", "east", "west")
+			for _, topic := range []string{"mirrored", "stopped"} {
+				w.CreateTopic("east", topic, 1)
+				w.Mirror("west", "dr", topic)
+			}
+			w.Settle()
+			w.Alter("west", "dr", "stopped", link.Failover)
+			w.Settle()
+
+			tt.fault(w)
+			_, ofReversal := w.Cluster("west").AlterMirror(t.Context(), "dr", "mirrored", link.ReverseAndStart, nil)
+			_, ofRestore := w.Cluster("east").AlterMirror(t.Context(), "dr", "stopped", link.TruncateAndRestore, nil)
+			for _, err := range []error{ofReversal, ofRestore} {
+				if rejected, ok := errors.AsType[*fsm.TransitionError](err); !ok || rejected.Code != "peer-unreachable" {
+					t.Fatalf("the verb gets %v, want peer-unreachable", err)
+				}
+				answer := store.APIError(err, link.Edition{})
+				if answer.Status != 400 || answer.Retryable != tt.isRetryable || !strings.Contains(answer.Body.Message, tt.message) {
+					t.Errorf("the answer is %+v, want 400 with Retryable %t and %q", answer, tt.isRetryable, tt.message)
+				}
+			}
+		})
 	}
 }
