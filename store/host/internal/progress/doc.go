@@ -16,6 +16,8 @@
 //   - TestLateCalls, 200: calls ignore their context, and finish after a verb was requested or Run was canceled. None
 //     sets back a consumer offset.
 //
+// To run them:
+//
 //	go test ./store/host/internal/progress    # the same seeds each time
 //	go run ./internal/check -deep=progress    # 3000 seeds
 //	RAPID_SEED=57 RAPID_CHECKS=1 go test ./store/host/internal/progress -run 'Progress$' -progress.log -progress.shrink
