@@ -25,7 +25,9 @@ import (
 // was given up before it began keeps a goroutine until its server answers or the client is closed.
 //
 // If the client has several endpoints and no password, a watch without changes also leaves a server
-// that is more than a second behind the others, such as one whose disk stalls.
+// that is more than a second behind the others, such as one whose disk stalls. A watch that changes
+// its server continues after its last change, or after etcd's last notification of progress. If that
+// revision is compacted, it ends with [kv.ErrCompacted], even if it has missed nothing.
 func (s *Store) Watch(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, prefix, from, yield); err != nil && ctx.Err() == nil {
