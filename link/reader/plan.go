@@ -63,6 +63,9 @@ func (f *found) resources(list []*document.Node, configuration *configuredModule
 	var links []*document.Node // existing or planned
 	for _, r := range list {
 		change, kind := r.Get("change"), r.Get("type").String()
+		if (kind == linkResource || kind == mirrorResource) && hasAction(change, "forget") {
+			f.forgets = true
+		}
 		switch {
 		case r.Get("mode").String() == "data":
 		case kind == mirrorResource && change != nil:
@@ -114,44 +117,51 @@ func (f *found) deleteTopic(change *document.Node, stopped bool) {
 	}
 	f.operations = append(f.operations, o)
 
-	source := before.Get("source_kafka_topic").First().Get("topic_name").String()
+	source := sourceTopic(before)
 	f.deletions = append(f.deletions, deletion.Planned{
 		Cluster: o.LocalCluster, Link: o.Link, Topic: cmp.Or(o.Topic, source), SourceTopic: source,
-		Replaced: change.Get("after") != nil, Stopped: stopped,
+		Replaced: change.Get("after") != nil && sourceTopic(change.Get("after")) == source, Stopped: stopped,
 	})
+}
+
+// sourceTopic returns the name of the topic that a mirror topic's resource copies.
+func sourceTopic(values *document.Node) string {
+	return values.Get("source_kafka_topic").First().Get("topic_name").String()
 }
 
 // linkDeletion returns the link that a change deletes.
 func linkDeletion(change *document.Node) deletion.Planned {
 	before := change.Get("before")
-	other, own := clusterBlocks(link.Mode(before.Get("link_mode").String()))
+	mode := link.Mode(before.Get("link_mode").String())
+	other, own := clusterBlocks(mode)
 	return deletion.Planned{
 		Cluster: before.Get(own).First().Get("id").String(), OtherCluster: before.Get(other).First().Get("id").String(),
-		Link: before.Get("link_name").String(), Replaced: change.Get("after") != nil,
+		Link: before.Get("link_name").String(), Replaced: change.Get("after") != nil, OnSource: mode == link.ModeSource,
 	}
 }
 
 // deletes reports whether a planned change deletes the object, possibly to create it again. Terraform can also forget it.
 func deletes(change *document.Node) bool {
-	actions := change.Get("actions").Each()
-	has := func(action string) bool {
-		return slices.ContainsFunc(actions, func(n *document.Node) bool { return n.String() == action })
-	}
-	return has("delete") || change.Get("after") == nil && !has("forget")
+	return hasAction(change, "delete") || change.Get("after") == nil && !hasAction(change, "forget")
+}
+
+func hasAction(change *document.Node, action string) bool {
+	return slices.ContainsFunc(change.Get("actions").Each(), func(n *document.Node) bool { return n.String() == action })
 }
 
 // linkChange reads the planned change of a link.
 func (f *found) linkChange(change *document.Node) {
 	before, after := change.Get("before"), change.Get("after")
 	isDeleted := before != nil && deletes(change)
+	planned := linkDeletion(change)
 	if isDeleted {
-		f.deletions = append(f.deletions, linkDeletion(change))
+		f.deletions = append(f.deletions, planned)
 	}
 	if isDeleted && after == nil {
 		o := newOperation(link.OpDeleteLink, before.At)
 		o.context.Declared = true
 		o.link(before.Get("link_name").String(), before.Get("link_name").Place())
-		o.Findings = []link.Finding{{Code: codes.LinkDeleted, Offset: before.At, Detail: "the plan deletes the link: its mirror topics stop"}}
+		o.Findings = []link.Finding{{Code: codes.LinkDeleted, Offset: before.At, Detail: "the plan deletes the link: " + planned.Effect()}}
 		f.operations = append(f.operations, *o)
 	}
 	if !f.link(after, provider{}, true) {
@@ -162,7 +172,7 @@ func (f *found) linkChange(change *document.Node) {
 	} else {
 		item.addFinding(link.Finding{
 			Code: codes.LinkDeleted, Offset: after.At,
-			Detail: "the plan deletes the link and creates it again, because it changes " + strings.Join(replaced(change, before, after), " and ") + ": its mirror topics stop",
+			Detail: "the plan deletes the link and creates it again, because it changes " + strings.Join(replaced(change, before, after), " and ") + ": " + planned.Effect(),
 		})
 	}
 }

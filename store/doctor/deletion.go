@@ -50,12 +50,12 @@ func (p *planner) selectsDeletion(d deletion.Planned) bool {
 
 // describeDeletion returns the text and the hint of the warning about a deletion.
 func describeDeletion(d deletion.Planned, match identity.Match) (text, cure string) {
-	subject, effect := "the link", "its mirror topics stop"
+	subject := "the link"
 	switch {
 	case d.Stopped:
-		subject, effect = "the topic", "it was promoted or failed over, so its newer records exist nowhere else"
+		subject = "the topic"
 	case d.Topic != "":
-		subject, effect = "the mirror topic", "its records are deleted too"
+		subject = "the mirror topic"
 	}
 
 	text = "Terraform's plan deletes " + subject
@@ -67,5 +67,5 @@ func describeDeletion(d deletion.Planned, match identity.Match) (text, cure stri
 		text += " on cluster " + hideInName(hideInValue(d.Cluster)) + ", which may be the listed one"
 		cure += " Add --cluster to skip the deletions on other clusters."
 	}
-	return text + ": " + effect, cure
+	return text + ": " + d.Effect(), cure
 }

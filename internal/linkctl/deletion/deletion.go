@@ -10,10 +10,26 @@ type Planned struct {
 	Link                  string
 	// Topic and SourceTopic are empty for a link.
 	Topic, SourceTopic string
-	// Replaced is set if the resource gets a new link or topic, which may have another name or cluster.
+	// Replaced is set if the resource gets a new link or topic, which may have another name or cluster. A mirror of
+	// another source topic is no replacement.
 	Replaced bool
 	// Stopped is set for a topic that was promoted or failed over.
 	Stopped bool
+	// OnSource is set for the SOURCE half of a link.
+	OnSource bool
+}
+
+// Effect returns a clause that says what the deletion causes.
+func (p Planned) Effect() string {
+	switch {
+	case p.Stopped:
+		return "it was promoted or failed over, so its newer records exist nowhere else"
+	case p.Topic != "":
+		return "its records are deleted too"
+	case p.OnSource:
+		return "without this SOURCE half, the mirror topics on the other cluster get no records"
+	}
+	return "its mirror topics stop"
 }
 
 // List has the deletions of a file, in order. A reader.File embeds it under an unexported name.

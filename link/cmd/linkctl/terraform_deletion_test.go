@@ -88,6 +88,7 @@ func TestPlannedDeletions(t *testing.T) {
 
 		deleted       = ": deletes the link: its mirror topics stop"
 		replaced      = ": deletes and replaces the link: its mirror topics stop"
+		sourceDeleted = ": deletes the link: without this SOURCE half, the mirror topics on the other cluster get no records"
 		topicDeleted  = ": deletes the mirror topic: its records are deleted too"
 		topicReplaced = ": deletes and replaces the mirror topic: its records are deleted too"
 		wasStopped    = " the topic: it was promoted or failed over, so its newer records exist nowhere else"
@@ -127,6 +128,8 @@ func TestPlannedDeletions(t *testing.T) {
 		{"deposed objects", withDR(withMember(`"deposed":"0a"`, remove(old)), withMember(`"deposed":"0b"`, remove(old))), here, []string{"old" + deleted}, 0},
 
 		{"forgotten", withDR(change("forget", old, "")), here, []string{"old stays"}, 0},
+		{"everything forgotten", terraformPlan(change("forget", dr, ""), change("forget", orders, "")), here, nil, 0},
+		{"only a forgotten topic", terraformPlan(change("forget", audit, "")), here, nil, 0},
 		{"forgotten and created", withDR(change("create,forget", old, plannedLink("new", west))), here, []string{"old stays"}, 0},
 		{"another address", withDR(withMember(`"previous_address":"confluent_cluster_link.r"`, keep(old))), here, nil, 0},
 		{"drift", withMember(`"resource_drift":[`+remove(old)+`]`, withDR()), here, []string{"old stays"}, 0},
@@ -136,7 +139,7 @@ func TestPlannedDeletions(t *testing.T) {
 		{"moved away", withDR(change("delete,create", old, plannedLink("old", north))), here, []string{"old" + replaced}, 0},
 		{"moved here", withDR(change("delete,create", plannedLink("old", north), old)), here, nil, 0},
 		{"the other half", withDR(remove(plannedHalf("SOURCE", "old", "lkc-east", west))), here, []string{"old stays"}, 0},
-		{"a source's half", withDR(remove(plannedHalf("SOURCE", "up", west, north))), here, []string{"up" + deleted, "old stays"}, 0},
+		{"a source's half", withDR(remove(plannedHalf("SOURCE", "up", west, north))), here, []string{"up" + sourceDeleted, "old stays"}, 0},
 		{"a bidirectional half", withDR(remove(plannedHalf("BIDIRECTIONAL", "old", west, "lkc-east"))), here, []string{"old" + deleted}, 0},
 		{"the other bidirectional half", withDR(remove(plannedHalf("BIDIRECTIONAL", "old", "lkc-east", west))), here, []string{"old stays"}, 0},
 
@@ -150,7 +153,8 @@ func TestPlannedDeletions(t *testing.T) {
 		{"a topic", withDR(remove(orders)), here, []string{"dr/orders" + topicDeleted, "old stays"}, 0},
 		{"only a topic", terraformPlan(remove(orders)), here, []string{"dr/orders" + topicDeleted}, 0},
 		{"a topic without its own name", terraformPlan(remove(plannedTopic("", "orders", west, "ACTIVE"))), here, []string{"dr/orders" + topicDeleted}, 0},
-		{"a renamed topic", terraformPlan(change("create,delete", orders, prefixed)), here, []string{"dr/orders" + topicReplaced}, 0},
+		{"a renamed topic", terraformPlan(change("create,delete", orders, plannedTopic("east.orders", "orders", west, "ACTIVE"))), here, []string{"dr/orders" + topicReplaced}, 0},
+		{"another topic at the same index", terraformPlan(change("create,delete", orders, prefixed)), here, []string{"dr/orders" + topicDeleted}, 0},
 		{"a stopped topic", terraformPlan(remove(audit)), here, []string{"dr/audit: deletes" + wasStopped}, 0},
 		{"a stopped topic is replaced", terraformPlan(change("delete,create", audit, plannedTopic("audit", "audit", west, "ACTIVE"))), here, []string{"dr/audit: deletes and replaces" + wasStopped}, 0},
 		{"a topic of another cluster", withDR(remove(plannedTopic("orders", "orders", north, "ACTIVE"))), here, []string{"old stays"}, 0},
@@ -176,6 +180,14 @@ func TestPlannedDeletions(t *testing.T) {
 				t.Errorf("doctor: %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+// The hint of plan-deletes-stopped-topic leads to such a plan.
+func TestCheckAcceptsAPlanThatOnlyForgets(t *testing.T) {
+	plan := terraformPlan(plannedChange("forget", plannedTopic("audit", "audit", "lkc-west", "STOPPED"), ""))
+	if code, stdout, stderr := callWith(plan, "check", "-"); code != exitOK {
+		t.Errorf("exit code %d, want 0:\n%s%s", code, stdout, stderr)
 	}
 }
 
