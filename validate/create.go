@@ -238,7 +238,7 @@ func (h *half) readValue(r *report, i int, s *spec, v string) outcome {
 	case decimal:
 		return checkDecimal(r, e, s, v)
 	case enumeration, hintedEnum:
-		return checkEnum(r, e, s, v)
+		return checkEnum(r, h, e, s, v)
 	case modeName:
 		return 0 // readModes checks the last entry of each
 	case filterJSON:

@@ -214,7 +214,7 @@ func TestHelperEdges(t *testing.T) {
 func TestClusterFieldSays(t *testing.T) {
 	for _, tc := range []struct {
 		conn, want string
-	}{{"INBOUND", "names this cluster itself"}, {"OUTBOUND", "goes with link.mode=SOURCE, but"}} {
+	}{{"INBOUND", "whose own cluster is the destination"}, {"OUTBOUND", "goes with link.mode=SOURCE, but"}} {
 		r := link.NewCreateRequest("link.mode", "DESTINATION", "connection.mode", tc.conn, "bootstrap.servers", brokerA)
 		r.DestinationClusterID = "cluster-b"
 		said := false

@@ -14,7 +14,7 @@ var (
 		Title:   "The OUTBOUND half is created first.",
 		Why:     "It looks for the other half while it is created, and takes its id.",
 		Cure:    "Create the INBOUND half first.",
-		Example: `{"body":{"destination_cluster_id":"cluster-b","configs":[{"name":"bootstrap.servers","value":"broker-a.example.com:9092"},{"name":"link.mode","value":"SOURCE"},{"name":"local.security.protocol","value":"PLAINTEXT"}]},"other":{"body":{"source_cluster_id":"cluster-a","configs":[{"name":"connection.mode","value":"INBOUND"}]}}}`,
+		Example: `{"body":{"destination_cluster_id":"cluster-b","configs":[{"name":"bootstrap.servers","value":"broker-b.example.com:9092"},{"name":"link.mode","value":"SOURCE"},{"name":"local.security.protocol","value":"PLAINTEXT"}]},"other":{"body":{"source_cluster_id":"cluster-a","configs":[{"name":"connection.mode","value":"INBOUND"}]}}}`,
 	}
 	rulePairLinkIDFirst = &Rule{
 		Code: "pair-link-id-first", Severity: SeverityWarning, Confidence: link.Inferred, Source: "OAS 20519-20523",

@@ -50,7 +50,11 @@ type Rule struct {
 func exampleWith(settings ...string) string {
 	const address = "bootstrap.servers="
 	if !slices.ContainsFunc(settings, func(s string) bool { return s == "connection.mode=INBOUND" || strings.HasPrefix(s, address) }) {
-		settings = append([]string{address + "broker-a.example.com:9092"}, settings...)
+		broker := "broker-a"
+		if i := slices.IndexFunc(settings, func(s string) bool { return strings.Contains(s, "_cluster_id=") }); i >= 0 && strings.HasSuffix(settings[i], "=cluster-b") {
+			broker = "broker-b"
+		}
+		settings = append([]string{address + broker + ".example.com:9092"}, settings...)
 	}
 	var beside, members string
 	var configs []string

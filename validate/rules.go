@@ -193,7 +193,7 @@ var decoderRules = []*Rule{
 		Code: codes.FixedByTool, Severity: SeverityError, Confidence: link.Documented, Source: "TF resource_cluster_link.go:39-53, utils.go:1251",
 		Title:   "The tool doesn't accept this config.",
 		Why:     "The Terraform provider accepts only 13 configs, and rejects a plan with any other.",
-		Cure:    "Remove it, and set it through the API once the link exists.",
+		Cure:    "Remove it, and use the resource's own field if there is one, such as link_mode, connection_mode or bootstrap_endpoint. Set any other config through the API once the link exists.",
 		Example: `{"format":"terraform","text":"resource \"confluent_cluster_link\" \"west\" {\n  link_name = \"west\"\n  source_kafka_cluster {\n    id                 = \"lkc-a\"\n    bootstrap_endpoint = \"broker-a.example.com:9092\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  destination_kafka_cluster {\n    id            = \"lkc-b\"\n    rest_endpoint = \"https://rest-b.example.com\"\n    credentials {\n      key    = \"K\"\n      secret = \"S\"\n    }\n  }\n  config = {\n    \"request.timeout.ms\" = \"60000\"\n  }\n}\n"}`,
 	},
 	{
@@ -275,7 +275,7 @@ var operationRules = []*Rule{
 		Code: codes.CreatedTwice, Severity: SeverityWarning, Confidence: link.Observed, Source: "KCP create_test.go:126-130",
 		Title:   "The file creates the same link twice.",
 		Why:     "The service rejects the second request, because the name is taken.",
-		Cure:    "Remove one of them, or rename it.",
+		Cure:    "Remove one of them, or rename it. If they are the two halves of one link, check their modes and create each on its own cluster instead.",
 		Example: `{"format":"cli","text":"confluent kafka link create west --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\nconfluent kafka link create west --cluster lkc-b --source-cluster lkc-a --source-bootstrap-server broker-a.example.com:9092 --source-api-key K --source-api-secret S\n"}`,
 	},
 	{

@@ -21,6 +21,19 @@ func oneOf(v string, values []string) string {
 	return "Use " + list(values) + "."
 }
 
+// protocolHint returns the hint for an unknown security protocol. The nearest one may lose the encryption or the login.
+func protocolHint(h *half, s *spec, v string) string {
+	loginKey := s.side.name(kJAAS)
+	login, _ := h.req.Value(loginKey) // its entry may not have been read yet
+	switch near := nearest(v, s.key.Values); {
+	case strings.HasSuffix(text.Squash(v), "PLAIN"):
+		return "Use SASL_SSL if you mean the mechanism PLAIN. PLAINTEXT and SASL_PLAINTEXT don't encrypt the connection."
+	case login != "" && (near == "SSL" || near == "PLAINTEXT"):
+		return "Use SASL_SSL, because " + loginKey + " is set. " + near + " turns that login off."
+	}
+	return oneOf(v, s.key.Values)
+}
+
 // nearest returns the word that v probably means, empty if there is none: one that differs only in
 // letter case and marks, an alias, or one of which v is the beginning or the other way round.
 func nearest(v string, words []string) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // This file finds two resources of a module that create one link or one topic.
@@ -70,7 +71,11 @@ func (l *moduleLinks) checkCreatedOnce(h half) {
 		isPlain := first.file == h.file && first.Name == h.Name && !text.Templated(h.Name) && h.context.Cluster != "" && first.context.Cluster == h.context.Cluster
 		isOtherHalf := first.mode != h.mode || first.conn != h.conn // then it is on the wrong cluster
 		if first.presence.overlaps(h.presence) && !isPlain && !isOtherHalf {
-			h.addFindingAt(codes.CreatedTwice, h.n.Field("link_name").At, first.resource+" creates a link with this name on the same cluster", "Remove one of them, or rename it.")
+			hint := "Remove one of them, or rename it."
+			if h.mode == link.ModeBidirectional {
+				hint = "Swap local_kafka_cluster and remote_kafka_cluster in one of them if they are the two halves of one link. Otherwise remove one of them, or rename it."
+			}
+			h.addFindingAt(codes.CreatedTwice, h.n.Field("link_name").At, first.resource+" creates a link with this name on the same cluster", hint)
 			break
 		}
 	}

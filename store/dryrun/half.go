@@ -99,12 +99,12 @@ func (w *world) create(h *half) {
 	}
 
 	at := cmp.Or(item.NameOffset, item.Start)
-	twice := slices.ContainsFunc(w.halves[item.Name], func(other *half) bool {
+	earlier := slices.IndexFunc(w.halves[item.Name], func(other *half) bool {
 		return other.exists && other.at != h.at && h.written != "" && w.certain(h.request, other.request)
 	})
-	if twice {
+	if earlier >= 0 {
 		w.add(codes.CreatedTwice, at, reader.LinkPointer, fmt.Sprintf("the file creates link %s on cluster %s twice", quote(item.Name), quote(h.written)),
-			"Remove one of them, or rename it.")
+			createdTwiceHint(w.halves[item.Name][earlier].item, item))
 	}
 	w.checkInboundIsFirst(h, at)
 	h.exists = true
@@ -317,4 +317,20 @@ func (h *half) alter(changes []link.ConfigChange, certain bool) {
 	if !certain {
 		h.current.Unknown = "*"
 	}
+}
+
+// createdTwiceHint returns the hint for two definitions of a link on one cluster. Their modes may show that they are its
+// two halves.
+func createdTwiceHint(first, second *reader.Item) string {
+	const otherwise = " Otherwise remove one of them, or rename it."
+	a, b := first.Request, second.Request
+	bothAre := func(mode link.Mode) bool { return a.Mode() == mode && b.Mode() == mode }
+	switch {
+	case bothAre(link.ModeDestination) && a.ConnectionMode() != b.ConnectionMode():
+		return "Make the OUTBOUND one a SOURCE half on the other cluster if the source should open the connection: " +
+			`set link.mode=SOURCE, or link_mode = "SOURCE" in Terraform.` + otherwise
+	case bothAre(link.ModeDestination), bothAre(link.ModeSource):
+		return "Remove one of them, or rename it."
+	}
+	return "Create each on its own cluster if they are the two halves of one link; a SOURCE half belongs on the cluster with the source topics." + otherwise
 }

@@ -50,11 +50,18 @@ func alarms(t *testing.T, edition, file string) validate.Problems {
 // endLines replaces the line breaks of a text.
 func endLines(text, with string) string { return strings.ReplaceAll(text, "\n", with) }
 
+// prefixed puts a prefix before each line.
+func prefixed(prefix, lines string) string {
+	return strings.TrimSuffix(prefix+endLines(lines, "\n"+prefix), prefix)
+}
+
 // A hint about a login or a store names all that the correction needs, and says so if one of its ways is weaker.
 func TestHintsLeadToTheWantedLogin(t *testing.T) {
 	t.Parallel()
 	const inProperties = `put \n\ at the end of each line except the last`
 	chain := certificate + "\n" + certificate
+	onSource := toEast + "link.mode=SOURCE\n" + saslSSL + strings.Replace(byPlain, "ABCDEFGHIJ", "KLMNOPQRST", 1)
+	ownLogin := prefixed("local.", saslSSL+byScram)
 	withoutIAM := []string{"with IAM, which a link in Confluent Cloud can't", "SCRAM-SHA-512 or a client certificate"}
 	for _, row := range []struct {
 		name, edition, wrong string
@@ -131,6 +138,10 @@ func TestHintsLeadToTheWantedLogin(t *testing.T) {
 			code: "iam-handler-missing", words: []string{strings.TrimSpace(iamHandler)}, corrected: toMSK + "9198\n" + saslSSL + byIAM + iamHandler,
 		},
 		{
+			name: "IAM to Cloud, without its handler", wrong: toCloud + saslSSL + byIAM,
+			code: "cloud-mechanism", words: []string{"sasl.mechanism=PLAIN"}, corrected: toCloud + saslSSL + byPlain,
+		},
+		{
 			name: "config providers in Cloud", edition: "cloud",
 			wrong: toEast + saslSSL + strings.Replace(byPlain, "wonder", "${file:/etc/link:secret}", 1) +
 				"config.providers=file\nconfig.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider\n",
@@ -146,6 +157,27 @@ func TestHintsLeadToTheWantedLogin(t *testing.T) {
 		{
 			name: "mechanism as the protocol", wrong: toEast + "security.protocol=PLAIN\n" + byPlain,
 			code: "value-not-allowed", words: []string{"Use SASL_SSL", "don't encrypt"}, corrected: toEast + saslSSL + byPlain,
+		},
+		{
+			name: "TLS as the protocol of a login", wrong: toEast + "security.protocol=TLS\n" + byPlain,
+			code: "value-not-allowed", words: []string{"Use SASL_SSL", "SSL turns that login off"}, corrected: toEast + saslSSL + byPlain,
+		},
+		{
+			name: "TLS as the protocol of the local login", wrong: onSource + prefixed("local.", "security.protocol=TLS\n"+byScram),
+			code: "value-not-allowed", words: []string{"Use SASL_SSL, because local.sasl.jaas.config"}, corrected: onSource + ownLogin,
+		},
+		{
+			name: "own login under source.*", wrong: onSource + prefixed("source.", saslSSL+byScram),
+			code: "unknown-key", words: []string{"Rename it to local.", "if it is for this cluster"}, corrected: onSource + ownLogin,
+		},
+		{
+			name: "own login under Replicator's prefix", wrong: onSource + prefixed("src.kafka.", saslSSL+byScram),
+			code: "foreign-key", words: []string{"Rename it to local.", "if it is for this cluster"}, corrected: onSource + ownLogin,
+		},
+		{
+			name: "only the own login, and no link.mode", wrong: toEast + ownLogin,
+			code: "local-on-destination", words: []string{"link.mode=SOURCE if the other cluster gets the mirror topics"},
+			corrected: toEast + ownLogin + "link.mode=SOURCE\n",
 		},
 		{
 			name: "store without TLS", wrong: toEast + trustFile,
@@ -165,11 +197,11 @@ func TestHintsLeadToTheWantedLogin(t *testing.T) {
 		},
 		{
 			name: "login on the port for PLAINTEXT", wrong: toMSK + "9092\n" + saslSSL + byScram,
-			code: "msk-port", words: []string{"port 9096", "neither encryption nor a login"}, corrected: toMSK + "9096\n" + saslSSL + byScram,
+			code: "msk-port", words: []string{"Use port 9096", "neither encryption nor a login"}, corrected: toMSK + "9096\n" + saslSSL + byScram,
 		},
 		{
 			name: "login on the port for SSL", wrong: toMSK + "9094\n" + saslSSL + byScram,
-			code: "msk-port", words: []string{"port 9096", "only with a client certificate"}, corrected: toMSK + "9096\n" + saslSSL + byScram,
+			code: "msk-port", words: []string{"Use port 9096", "only with a client certificate"}, corrected: toMSK + "9096\n" + saslSSL + byScram,
 		},
 		{
 			name: "SOURCE half that connects to MSK", wrong: toMSK + "9092\nlink.mode=SOURCE\n",

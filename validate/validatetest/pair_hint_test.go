@@ -53,8 +53,10 @@ var (
 	addLocalKey     = []string{"local.security.protocol=SASL_SSL", "an API key of this cluster"}
 	oneMustConnect  = []string{"connection.mode=OUTBOUND on one of them"}
 	sourceConnects  = []string{"connection.mode=OUTBOUND here and connection.mode=INBOUND on the DESTINATION half", "If this cluster gets the mirror topics"}
-	swapOrBeAlone   = []string{"Swap connection.mode", "if the source should open the connection", "create the DESTINATION half alone"}
-	sourceOrAlone   = []string{"link.mode=SOURCE on this half", "if the other cluster gets the mirror topics", "create this half alone"}
+	swapOrBeAlone   = []string{"If the other cluster gets them", "create the DESTINATION half alone", "swap connection.mode so that the source opens"}
+	sourceOrAlone   = []string{"if the other cluster gets the mirror topics: set link.mode=SOURCE on this half", "If this cluster gets them, create this half alone"}
+	sourceOrRemove  = []string{"Set link.mode=SOURCE if the other cluster gets the mirror topics", "BIDIRECTIONAL", "If only this cluster gets them, remove"}
+	swapValues      = []string{"Swap the two values: link.mode=SOURCE and connection.mode=OUTBOUND"}
 	bidirectional   = []string{"Set link.mode=BIDIRECTIONAL"}
 	inEachEntry     = []string{`"topicTypes":["LOCAL_MIRROR"] to each entry`}
 )
@@ -258,6 +260,50 @@ var slips = []struct {
 				p.a.set(linkMode, "BIDIRECTIONAL")
 				p.b.set(linkMode, "BIDIRECTIONAL")
 			},
+		}},
+	},
+	{
+		name: "link.mode and the id forgotten on the connecting half", shapes: shapes{bySource},
+		slip: func(p *pair) { p.b.remove(linkMode, destinationID) },
+		rounds: []round{{
+			hints{"b local-on-destination": sourceOrRemove, "b pair-modes": sourceOrAlone},
+			func(p *pair) { p.b.set(linkMode, "SOURCE", destinationID, p.west.id) },
+		}},
+	},
+	{
+		name: "link modes exchanged", shapes: shapes{bySource},
+		slip: func(p *pair) { setLinkModes(p, "SOURCE", "DESTINATION") },
+		rounds: []round{{
+			hints{
+				"a cluster-id-field": modeOfEachRole, "a source-inbound": sourceConnects,
+				"a pair-modes":       {"Swap link.mode between the halves if this cluster gets the mirror topics"},
+				"b cluster-id-field": modeOfEachRole, "b local-on-destination": sourceOrRemove,
+			},
+			func(p *pair) { setLinkModes(p, "DESTINATION", "SOURCE") },
+		}},
+	},
+	{
+		name: "the two modes exchanged on one half", shapes: shapes{bySource},
+		slip: func(p *pair) { p.b.set(linkMode, "OUTBOUND", connectionMode, "SOURCE") },
+		rounds: []round{{
+			hints{"b unknown-link-mode": swapValues, "b unknown-connection-mode": swapValues},
+			func(p *pair) { p.b.set(linkMode, "SOURCE", connectionMode, "OUTBOUND") },
+		}},
+	},
+	{
+		name: "link.mode=INBOUND", shapes: shapes{byDestination},
+		slip: func(p *pair) { p.a.set(linkMode, "INBOUND") },
+		rounds: []round{{
+			hints{"a unknown-link-mode": {"DESTINATION if this cluster gets the mirror topics", "INBOUND is a value of connection.mode"}},
+			func(p *pair) { p.a.set(linkMode, "DESTINATION") },
+		}},
+	},
+	{
+		name: "connection.mode=DESTINATION", shapes: shapes{byDestination},
+		slip: func(p *pair) { p.a.set(connectionMode, "DESTINATION") },
+		rounds: []round{{
+			hints{"a unknown-connection-mode": {"OUTBOUND if this cluster opens the connection", "DESTINATION is a value of link.mode"}},
+			func(p *pair) { p.a.set(connectionMode, "OUTBOUND") },
 		}},
 	},
 
@@ -487,6 +533,11 @@ var slips = []struct {
 			},
 		},
 	},
+}
+
+func setLinkModes(p *pair, a, b string) {
+	p.a.set(linkMode, a)
+	p.b.set(linkMode, b)
 }
 
 func setConnectionModes(p *pair, a, b string) {

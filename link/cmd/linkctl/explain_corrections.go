@@ -35,7 +35,7 @@ var corrections = map[link.Code][]edit{
 	"cluster-id-unusual":                {replace("cluster a/1", "MkU3OEVBNTcwNTJENDM2Qg")},
 	"cluster-id-foreign":                {replace("pkc-12345", "lkc-67890"), addPlainLogin},
 	"cluster-id-invalid-in-request":     {replace("env-1/", ""), addPlainLogin},
-	"self-link":                         {replace("cluster-a", "cluster-b")},
+	"self-link":                         {replace("cluster-a", "cluster-b"), replace("broker-a", "broker-b")},
 	"several-cluster-ids":               {replace(`"destination_cluster_id":"cluster-b",`, "")},
 	"inbound-without-cluster-id":        {replace("{", `{"source_cluster_id":"cluster-a",`)},
 	"cluster-id-field":                  {replace("remote_cluster_id", "source_cluster_id")},
