@@ -152,6 +152,7 @@ func mayLose(i *Item, f Format) bool {
 
 func TestWriteReadIsTheIdentity(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 2000)
 	for _, f := range Formats() {
 		t.Run(string(f), func(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {
@@ -183,7 +184,9 @@ func TestWriteReadIsTheIdentity(t *testing.T) {
 				if twice := Read("x", again, f); !slices.Equal(says(&twice[0]), says(&items[0])) || len(lostAgain) != 0 {
 					// What the tool rejects for its name or mode is built again.
 					rejected := f == CFK && items[0].original() == nil || f == Terraform && !i.Request.Mode().Known()
-					if (f != CLI || items[0].NameGiven) && !rejected {
+					// The result of the tool's escapes may be a carriage return before a line feed.
+					changedAgain := f == CLI && slices.ContainsFunc(items[0].Request.Configs, func(c link.Config) bool { return strings.Contains(c.Value.Reveal(), "\r\n") })
+					if (f != CLI || items[0].NameGiven) && !rejected && !changedAgain {
 						t.Fatalf("written again it differs: %v\n%s\n%s", lostAgain, data, again)
 					}
 				}
