@@ -133,7 +133,12 @@ func reconcile(t rapid.TB, has, wanted configSet, isTemplate bool) (configSet, *
 func withFault(t *rapid.T, part configSet) configSet {
 	faulty := maps.Clone(part)
 	name := rapid.SampledFrom(slices.Sorted(maps.Keys(part))).Draw(t, "faulty config")
-	switch rapid.SampledFrom([]string{"placeholder", "invalid", "misspelt", "another name"}).Draw(t, "fault") {
+	faults := []string{"placeholder", "invalid"}
+	if !strings.Contains(name, ".param.") { // a parameter may have any name
+		faults = append(faults, "misspelt", "another name")
+	}
+
+	switch rapid.SampledFrom(faults).Draw(t, "fault") {
 	case "placeholder":
 		faulty[name] = "${VALUE}"
 	case "invalid":
@@ -171,6 +176,7 @@ func otherNames(key string) []string {
 // in the wanted one. It is the wanted one if nothing hinders that, and nothing that is withheld has changed.
 func TestChangesLeaveALinkThatWorks(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 3000)
 	rapid.Check(t, func(t *rapid.T) {
 		has, meant, wanted := configSet{}, configSet{}, configSet{}
 		isFaulty := make([]bool, len(linkParts))

@@ -96,7 +96,8 @@ func TestAlterSeesWhatIsStored(t *testing.T) {
 	}
 }
 
-// create(A) and alter(B) find what create(A+B) finds, and alter finds nothing else.
+// create(A) and alter(B) find what create(A+B) finds, and alter finds nothing else. The exception is a link that already
+// lacks its mechanism: a client may send the login first, and the mechanism next.
 func TestAlterFindsWhatCreateFinds(t *testing.T) {
 	const oauth = "org.apache.kafka.common.security.oauthbearer."
 	const certificate = "-----BEGIN CERTIFICATE-----\nMIIDdzCCAl8wDQYJ\n-----END CERTIFICATE-----\n"
@@ -147,6 +148,9 @@ func TestAlterFindsWhatCreateFinds(t *testing.T) {
 		for !ok { // make A valid by removing configs, so that no draw is lost
 			delete(a, rapid.SampledFrom(slices.Sorted(maps.Keys(a))).Draw(t, "removed"))
 			first, change, once, ok = twoSteps(t, a, b)
+		}
+		if slices.Contains(first, "warning sasl-mechanism-missing sasl.mechanism") {
+			first = append(first, "error sasl-mechanism-missing-for-login sasl.mechanism")
 		}
 		missed := slices.ContainsFunc(once, func(p string) bool { return !slices.Contains(first, p) && !slices.Contains(change, p) })
 		invented := slices.ContainsFunc(change, func(p string) bool { return !slices.Contains(once, p) })

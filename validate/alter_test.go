@@ -2,6 +2,7 @@ package validate
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -132,7 +133,8 @@ func TestAlterRatchet(t *testing.T) {
 }
 
 // What Alter does not object to must not add an error to what Create says of
-// the configs that result, when no other cluster is contacted.
+// the configs that result, when no other cluster is contacted. The exception is a link that already
+// lacks its mechanism: a client may send the login first, and the mechanism next.
 func TestAlterAgreesWithCreate(t *testing.T) {
 	names := []string{"security.protocol", "sasl.mechanism", "sasl.jaas.config", "acl.sync.ms", "consumer.offset.group.filters", "ssl.keystore.type", "bootstrap.servers"}
 	values := []string{"PLAINTEXT", "SASL_SSL", "PLAIN", plainJAAS, "5000", "", "PEM", "a:1", "{"}
@@ -157,7 +159,11 @@ func TestAlterAgreesWithCreate(t *testing.T) {
 			}
 		}
 		opts := &Options{SkipRemote: true}
-		was, allowed := errorsOf(Create(&link.CreateRequest{Configs: current.Configs}, opts)), errorsOf(Alter(current, link.NewAlterConfigsRequest(changes...), nil))
+		old := Create(&link.CreateRequest{Configs: current.Configs}, opts)
+		was, allowed := errorsOf(old), errorsOf(Alter(current, link.NewAlterConfigsRequest(changes...), nil))
+		if slices.ContainsFunc(old, func(p Problem) bool { return p.Code == "sasl-mechanism-missing" }) {
+			was["sasl-mechanism-missing-for-login sasl.mechanism"] = true
+		}
 		for e := range errorsOf(Create(request, opts)) {
 			if !was[e] && !allowed[e] {
 				t.Fatalf("%s is new and not told: %v to %v", e, before, change)

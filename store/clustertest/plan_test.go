@@ -3,11 +3,13 @@ package clustertest_test
 import (
 	"errors"
 	"runtime"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -64,8 +66,15 @@ func (p plannedTopic) produce(clusters []string) {
 	p.Settle()
 }
 
+// mirroringCostsThePeer reports whether the plan that makes the local topic a mirror loses records of the peer.
+func mirroringCostsThePeer(from fsm.TopicPair, conditions fsm.Conditions) bool {
+	steps, err := fsm.Plan(from, fsm.GoalMirror, conditions)
+	return err == nil && slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return s.Side == fsm.Peer && s.LosesRecords })
+}
+
 // Under every policy, and after any history, the clusters accept the steps of a plan and reach its goal.
 func TestPlansReachTheirGoal(t *testing.T) {
+	testsize.Soak(t, 10000)
 	events := []fsm.Event{fsm.EventCreate, fsm.EventDeleteTopic}
 	for _, verb := range link.Verbs() {
 		events = append(events, fsm.Event(verb))
@@ -132,6 +141,9 @@ func TestPlansReachTheirGoal(t *testing.T) {
 			}
 			if !fsm.Writable(from.Local.Status) && !fsm.Writable(from.Peer.Status) {
 				return // no topic with records is left, or the strict policy rejects its failover
+			}
+			if goal == "STOPPED" && mirroringCostsThePeer(from, conditions) {
+				return // only a goal that makes a topic a mirror may cost records of the peer
 			}
 			t.Fatal(err)
 		}

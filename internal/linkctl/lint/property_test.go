@@ -117,6 +117,12 @@ func (h *history) tryLink(t *rapid.T) {
 		here.mode = link.ModeBidirectional
 	}
 
+	// An INBOUND half whose other half is rejected would face another link of that name, which is rightly an error.
+	hasName := func(s step) bool { return s.cluster == there.cluster && s.link == there.link }
+	if there.mode == link.ModeSource && slices.ContainsFunc(h.halves, hasName) {
+		return
+	}
+
 	h.try(t, here)
 	if there.mode != "" {
 		h.try(t, there)
@@ -292,6 +298,7 @@ func errorsIn(t *rapid.T, parent string, files map[string]string) []string {
 // active mirror topic after these steps gets one.
 func TestAcceptedOperationsGetNoError(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 1000)
 	parent := t.TempDir()
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t)
