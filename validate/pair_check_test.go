@@ -44,6 +44,22 @@ func TestPairWithIDInAnotherMember(t *testing.T) {
 	}
 }
 
+// The problem points at the member that has the wrong id, and prefers that of the half's mode.
+func TestPairPointsAtTheWrongID(t *testing.T) {
+	for half, want := range map[string]string{
+		"BO on=A s=C":     "/a/source_cluster_id",
+		"DO on=A r=C":     "/a/remote_cluster_id",
+		"BO on=A r=C s=C": "/a/remote_cluster_id",
+	} {
+		a, optionsOfA := shortHalf(t, half)
+		b, optionsOfB := shortHalf(t, half[:2]+" on=B")
+		_, ps := Pair(&Definition{Request: a, Options: optionsOfA}, &Definition{Request: b, Options: optionsOfB})
+		if len(ps) != 1 || string(ps[0].Pointer) != want {
+			t.Errorf("%s gets %v, want one problem at %s", half, ps, want)
+		}
+	}
+}
+
 func TestCheckPair(t *testing.T) {
 	half := func(configs ...string) *Definition { return &Definition{Request: link.NewCreateRequest(configs...)} }
 	malformed := &Definition{Request: link.DecodeCreateRequest([]byte(`{"configs":`))}
