@@ -57,6 +57,28 @@ func TestResponseRoundTrip(t *testing.T) {
 	}
 }
 
+func TestAListWithoutAKindGetsThatOfItsItems(t *testing.T) {
+	for want, list := range map[string]response{
+		"KafkaLinkDataList":         new(link.List[link.LinkData]),
+		"KafkaLinkConfigDataList":   new(link.List[link.LinkConfigData]),
+		"KafkaMirrorDataList":       new(link.List[link.MirrorData]),
+		"KafkaAlterMirrorsDataList": new(link.List[link.AlterMirrorData]),
+	} {
+		var got struct{ Kind string }
+		if err := json.Unmarshal(list.AppendJSON(nil), &got); err != nil || got.Kind != want {
+			t.Errorf("%T has the kind %q, want %q; error %v", list, got.Kind, want, err)
+		}
+	}
+}
+
+func TestTheMessageOfALinkErrorNeedsNoCode(t *testing.T) {
+	written := (&link.LinkData{LinkErrorMessage: "no route"}).AppendJSON(nil)
+	var got link.LinkData
+	if err := json.Unmarshal(written, &got); err != nil || got.LinkErrorMessage != "no route" {
+		t.Errorf("%s is read with the message %q; error %v", written, got.LinkErrorMessage, err)
+	}
+}
+
 func TestResponseTolerance(t *testing.T) {
 	text := "hidden"
 	for _, tt := range []struct {

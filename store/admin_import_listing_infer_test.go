@@ -154,6 +154,9 @@ func TestImportFindsOut(t *testing.T) {
 		"no prefix is shown": {func(l *store.Listings) {
 			l.Configs = append(l.Configs, link.LinkConfigData{Name: "link.prefix", Value: new(""), LinkName: "L"})
 		}, link1 + "; T of T ACTIVE"},
+		"a prefix of null": {func(l *store.Listings) {
+			l.Configs = append(l.Configs, link.LinkConfigData{Name: "link.prefix", LinkName: "L"})
+		}, link1 + "; T of T ACTIVE"},
 		"a prefix by the names": {func(l *store.Listings) {
 			l.Configs = nil
 			l.Mirrors = []link.MirrorData{

@@ -250,6 +250,16 @@ func TestCreateLinkBlamesANameThatIsNotRead(t *testing.T) {
 	}
 }
 
+func TestCreateLinkBlamesNoNameForAnotherRejection(t *testing.T) {
+	w := newWorld(t, nil)
+	w.link(w.a, "L", fromB())
+	_, err := w.a.CreateLink(t.Context(), "L", fromB("security.protocoll", "SSL"), nil)
+	matches(t, err, store.ErrLinkExists)
+	if message := refusal(t, err).Message; strings.Contains(message, "security.protocoll") {
+		t.Errorf("the rejection of a second link L names a config: %s", message)
+	}
+}
+
 func TestCreateLinkPaused(t *testing.T) {
 	w := newWorld(t, nil)
 	if l := w.link(w.a, "L", fromB("cluster.link.paused", "TRUE")); l.Displayed() != link.LinkPaused {

@@ -87,9 +87,11 @@ func TestCollisionWithMirrorTopic(t *testing.T) {
 }
 
 func TestCollisionDuringCommit(t *testing.T) {
-	s := twoLinks(t, store.Options{})
-	s.just(func() error { return s.createMirror(s.somebody, "M", "orders_eu") })
-	wantCollision(t, s.createMirror(s.victim, "L", "orders.eu"), true)
+	for first, second := range map[string]string{"orders_eu": "orders.eu", "a_b_c_d_e_f_g_h": "a.b.c.d.e.f.g.h"} {
+		s := twoLinks(t, store.Options{})
+		s.just(func() error { return s.createMirror(s.somebody, "M", first) })
+		wantCollision(t, s.createMirror(s.victim, "L", second), true)
+	}
 }
 
 func TestCollisionWithoutFinder(t *testing.T) {

@@ -33,6 +33,8 @@ type distantPeer struct {
 	transport
 	inUse chan struct{}
 	calls atomic.Int64
+	// overlaps means that two calls have had a connection at once.
+	overlaps atomic.Bool
 }
 
 func (p *distantPeer) Dial(context.Context, store.Link) (store.Peer, error) { return p, nil }
@@ -71,6 +73,9 @@ func (p *distantPeer) travel(ctx context.Context, about string) error {
 		}
 	}
 	defer func() { <-p.inUse }()
+	if len(p.inUse) > 1 {
+		p.overlaps.Store(true)
+	}
 
 	select {
 	case <-time.After(p.trip):
@@ -127,4 +132,22 @@ func TestRequestForManyTopicsFitsItsTransport(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestAHostAsksAboutTopicsConcurrentlyWithoutBatches(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		peer := &distantPeer{Peer: fake.Peer{ID: new("b")}, transport: transport{trip: time.Second}}
+		peer.LinkHalf = &store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
+		peer.Topic = &store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1}
+		cluster, err := store.New("a", newBackend(), &store.Options{Dialer: peer, MaxBatch: 1})
+		matches(t, err, nil)
+		cluster.AllowBatches()
+		matches(t, second(cluster.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
+
+		peer.inUse = make(chan struct{}, 10)
+		results, err := alterMirrors(t.Context(), cluster, "L", link.TruncateAndRestore, link.AlterMirrorsRequest{Names: []string{"T", "U", "V", "W"}})
+		if err != nil || len(results) != 4 || !peer.overlaps.Load() {
+			t.Errorf("%d results and error %v; calls have overlapped: %t", len(results), err, peer.overlaps.Load())
+		}
+	})
 }

@@ -37,6 +37,25 @@ type writerFunc func(p []byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
+func TestAFailedWriteEndsTheListOfRemnants(t *testing.T) {
+	var listings store.Listings
+	for i := range 200 { // more than one write has
+		listings.Links = append(listings.Links, link.LinkData{ClusterLinkID: link.ID{1, byte(i)}.String(), LinkState: link.LinkUnmanagedSource})
+	}
+	c, _ := standalone(t, store.Options{})
+	matches(t, second(c.ImportListings(t.Context(), &listings)), nil)
+
+	writes := 0
+	failsOnce := writerFunc(func(p []byte) (int, error) {
+		writes++
+		if writes == 1 {
+			return 0, errBroken
+		}
+		return len(p), nil
+	})
+	matches(t, c.Do(t.Context(), store.Call{Operation: link.OpListLinks, To: failsOnce}).Err, errBroken)
+}
+
 func TestListsAreWrittenInParts(t *testing.T) {
 	w := newWorld(t, nil)
 	ctx := t.Context()

@@ -232,6 +232,11 @@ func TestStoredValueInNameOfConfig(t *testing.T) {
 			if err := withAgreeable(t, memstore.New(nil), ring).Import(t.Context(), strings.NewReader(sealed)); err != nil {
 				t.Errorf("its export: %v", err)
 			}
+			if ring != nil { // the secrets are sealed again for the shown name, which needs their key
+				keyless, err := store.New("a", b, &store.Options{Keyring: newRing("two"), StartWithoutKeys: true})
+				matches(t, err, nil)
+				matches(t, keyless.Export(t.Context(), &out, &store.ExportOptions{Sealed: true}), store.ErrSealed)
+			}
 			reply := c.Do(t.Context(), store.Call{Operation: link.OpResetConfig, Link: "L", Config: name})
 			l, err = c.GetLink(t.Context(), "L")
 			if reply.Err != nil || err != nil || strings.Contains(fmt.Sprint(l), "jaas") {

@@ -193,6 +193,7 @@ func same[T any](a, b T) bool {
 // returns.
 func TestWatchIsTheStore(t *testing.T) {
 	testsize.Checks(t, 20)
+	testsize.Soak(t, 500)
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, nil)
 		for _, topic := range []string{"T", "U"} {
@@ -357,4 +358,21 @@ func TestSnapshotOfMany(t *testing.T) {
 	for range s.Mirrors(t.Context()) {
 		break // whoever has seen enough may leave
 	}
+}
+
+func TestADamagedNoteEndsAWatch(t *testing.T) {
+	ctx := t.Context()
+	c, disk := standalone(t, store.Options{})
+	matches(t, second(c.CreateLink(ctx, "L", fromB(), skipRemote())), nil)
+	record, err := disk.Get(ctx, "c/a/l/L")
+	matches(t, err, nil)
+	matches(t, second(disk.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: record.Key, Value: record.Value}, {Key: "c/a/w", Value: []byte("damaged")}}})), nil)
+
+	for e, err := range c.Watch(ctx, record.Revision) {
+		if !errors.Is(err, store.ErrRecord) {
+			t.Fatalf("the watch yields %+v and %v, want %v", e, err, store.ErrRecord)
+		}
+		return
+	}
+	t.Error("the watch has ended without an error")
 }

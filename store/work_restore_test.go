@@ -74,3 +74,19 @@ func TestOwnLoopReportsAFenceUnderTheLockOfTheLog(t *testing.T) {
 		})
 	}
 }
+
+// Without the ends of the fenced log, nothing shows that the present one is another.
+func TestARestoreOfAnUnknownLogIsResumed(t *testing.T) {
+	runScripted(t, "no ends until the truncation", func(t *testing.T, s *scripted) {
+		s.makeRestorable()
+		s.local.EndOffsets = nil
+		s.must(s.alter(link.TruncateAndRestore))
+		s.fenceAndFindOffsets()
+
+		s.local.EndOffsets = []int64{9}
+		s.restart(func(*store.Options) {})
+		may, err := s.cluster.MayResume(t.Context(), s.duty(fsm.Truncate))
+		wantErrorIs(t, err, nil)
+		wantValue(t, "MayResume", may, true)
+	})
+}
