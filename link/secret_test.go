@@ -64,6 +64,7 @@ func printed(t *rapid.T, v any) string {
 // or of a request that has them, the text is not in it.
 func TestSecretsNeverPrint(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 1000)
 
 	// What the secrets are made of appears nowhere else in what is printed;
 	// digits and brackets are in hexadecimal, quotes and addresses.

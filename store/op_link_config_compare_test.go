@@ -140,6 +140,7 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 // invalid or fixed, a second pass has none. It resets nothing for a request that can't be read, or that has no address.
 func TestCompareConvergesOnACluster(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 5000)
 	editions := rapid.SampledFrom([]link.Edition{{}, {Product: link.Cloud}, {Product: link.Platform}})
 	outcomes := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -55,6 +56,7 @@ func counted(t interface {
 }
 
 func TestCountsAreTrue(t *testing.T) {
+	testsize.Soak(t, 5000)
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, nil)
 		ctx := t.Context()

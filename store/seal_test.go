@@ -118,6 +118,7 @@ func skipRemote() *store.CreateLinkOptions { return &store.CreateLinkOptions{Ski
 // dialer gets it.
 func TestSecretsAreSealed(t *testing.T) {
 	testsize.Checks(t, 20)
+	testsize.Soak(t, 1000)
 	rapid.Check(t, func(rt *rapid.T) {
 		text := rapid.StringMatching(`Zq[a-z0-9]{14}`)
 		password, token := text.Draw(rt, "password"), text.Draw(rt, "token")

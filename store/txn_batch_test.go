@@ -696,6 +696,7 @@ func TestBatchLeavesNoSecret(t *testing.T) {
 
 // Any requests have the same results and leave the same records, in batches or one by one.
 func TestBatchesEqualSingleCommits(t *testing.T) {
+	testsize.Soak(t, 5000)
 	now := func() time.Time { return time.UnixMilli(1e12) }
 	rapid.Check(t, func(rt *rapid.T) {
 		n := rapid.IntRange(2, 40).Draw(rt, "topics")

@@ -33,6 +33,7 @@ func TestAdapters(t *testing.T) {
 		t.Skip("plays every row under every policy, in one goroutine")
 	}
 	testsize.Checks(t, 5)
+	testsize.Soak(t, 100)
 	for _, c := range []struct {
 		table  *fsm.Table
 		target fsmtest.Target
@@ -109,6 +110,7 @@ func (u unfencing) Apply(e fsm.Event, f fsm.Facts) (bool, error) {
 }
 
 func TestFencesAreOptional(t *testing.T) {
+	testsize.Soak(t, 5000)
 	for name, report := range map[string]func() (bool, error){
 		"rejects fenced":       func() (bool, error) { return false, nil },
 		"ignores fenced":       func() (bool, error) { return true, nil },

@@ -146,6 +146,7 @@ func sameMoves(a, b *fsm.Table) bool {
 
 // TestActions: the reference agrees with itself, a wrong one is found.
 func TestActions(t *testing.T) {
+	testsize.Soak(t, 3000)
 	for _, table := range tables() {
 		rapid.Check(t, func(t *rapid.T) { t.Repeat(fsmtest.Actions(t, table, newTarget(table))) })
 	}
@@ -244,6 +245,7 @@ func remembers(h half, e fsm.Event) bool {
 
 // TestActionsAgainstAServer: a target that is not a table and can't do everything.
 func TestActionsAgainstAServer(t *testing.T) {
+	testsize.Soak(t, 3000)
 	moved := 0
 	rapid.Check(t, func(t *rapid.T) {
 		target := half{script.NewHalves(fsm.Policy{})}

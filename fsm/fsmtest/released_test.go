@@ -140,6 +140,7 @@ func TestReleasedTargetsPass(t *testing.T) {
 		t.Skip("plays every row many times, in one goroutine")
 	}
 	testsize.Checks(t, 2)
+	testsize.Soak(t, 300)
 
 	mirror, half, task := releasedTable(t, "mirror"), releasedTable(t, "link"), releasedTable(t, "task")
 	for name, c := range map[string]struct {

@@ -6,12 +6,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 func TestHistoriesOfChangesAreValid(t *testing.T) {
+	testsize.Soak(t, 5000)
 	rapid.Check(t, func(t *rapid.T) {
 		edition, err := link.ParseEdition(rapid.SampledFrom([]string{"", "cloud", "platform:7.0", "platform:7.4", "platform:8.1"}).Draw(t, "edition"))
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -16,6 +17,7 @@ import (
 
 // A store accepts each request, and keeps its values through an export. Compare finds no difference to the listing.
 func TestRequestsSurviveTheStore(t *testing.T) {
+	testsize.Soak(t, 5000)
 	rapid.Check(t, func(t *rapid.T) {
 		must := func(err error) {
 			t.Helper()

@@ -73,6 +73,7 @@ func TestAwkwardValuesAreDrawn(t *testing.T) {
 
 func TestDrawsAreValidForTheirEdition(t *testing.T) {
 	testsize.Checks(t, 40)
+	testsize.Soak(t, 2000)
 	for _, name := range []string{"", "cloud", "cloud:dedicated", "platform", "platform:7.0", "platform:7.1", "platform:7.4", "platform:7.5", "platform:8.0"} {
 		t.Run(name, func(t *testing.T) {
 			edition, err := link.ParseEdition(name)

@@ -77,6 +77,7 @@ func refusedByProvider(config string) bool {
 // again: the test lists what each format loses.
 func TestRoundTripOfValidRequests(t *testing.T) {
 	testsize.Checks(t, 20)
+	testsize.Soak(t, 1000)
 	// Added: a mode that the tool always says.
 	added := map[reader.Format][]string{
 		reader.Terraform: {"link.mode", "connection.mode", "remote.link.connection.mode", "bootstrap.servers"},

@@ -15,6 +15,7 @@ import (
 // Every link that package linktest draws can be made, and copies.
 func TestPairs(t *testing.T) {
 	testsize.Checks(t, 15)
+	testsize.Soak(t, 1000)
 	rapid.Check(t, func(t *rapid.T) {
 		pair := linktest.Pair().Draw(t, "pair")
 		w := clustertest.NewT(t)

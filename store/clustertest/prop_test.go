@@ -304,6 +304,7 @@ func (m *model) rest(t *rapid.T) {
 
 func TestTwoClustersAtRandom(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 2000)
 	for name, opts := range map[string]store.Options{
 		"safe": {}, "checked": {Policy: fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}}, "hosts": {Host: "h"},
 	} {

@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -130,6 +131,7 @@ func survive(ctx context.Context, call func(context.Context) error) {
 // After calls that were cancelled at any point or whose callbacks panicked, a world still works, and after a reset
 // it equals a new one.
 func TestWorldStaysUsable(t *testing.T) {
+	testsize.Soak(t, 5000)
 	story := func(w *clustertest.T) string {
 		w.Record(1000)
 		before := w.Snapshot()

@@ -191,6 +191,7 @@ func TestMain(m *testing.M) {
 
 func TestRunAgreesWithTheSimulator(t *testing.T) {
 	testsize.Checks(t, 1)
+	testsize.Soak(t, 30)
 	bubble.Test(t, func(t *testing.T) {
 		system := &servers{t: t}
 		servertest.Run(t, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})

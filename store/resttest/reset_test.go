@@ -16,6 +16,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/resttest"
 )
@@ -102,6 +103,7 @@ func (c *countdown) Value(key any) any {
 
 // Whichever requests and controls are running or were cancelled, a server equals a new one after a reset.
 func TestResetEqualsNewServer(t *testing.T) {
+	testsize.Soak(t, 5000)
 	send := func(ctx context.Context, h http.Handler, request string) string {
 		parts := strings.SplitN(request+" ", " ", 3)
 		answer := httptest.NewRecorder()

@@ -46,6 +46,7 @@ func (r *recorded) Do(ctx context.Context, call store.Call) store.Reply { return
 // TestTraces: what right systems did can be, whatever was asked of them.
 func TestTraces(t *testing.T) {
 	testsize.Checks(t, 10)
+	testsize.Soak(t, 300)
 	o := (*Options)(nil).withDefaults()
 	m := right(t)
 	rapid.Check(t, func(t *rapid.T) {

@@ -9,5 +9,6 @@ import (
 
 func TestExampleServerPasses(t *testing.T) {
 	testsize.Checks(t, 5)
+	testsize.Soak(t, 200)
 	servertest.Run(t, &server{}, nil)
 }

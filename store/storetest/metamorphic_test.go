@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -14,6 +15,7 @@ import (
 )
 
 func TestMetamorphic(t *testing.T) {
+	testsize.Soak(t, 3000)
 	storetest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
 		"memstore":           open,
 		"memstore of others": shared,

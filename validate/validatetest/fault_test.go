@@ -16,6 +16,7 @@ import (
 // Each fault fits some of the valid requests, and is found in all of them.
 func TestEachFaultIsFound(t *testing.T) {
 	testsize.Checks(t, 10)
+	testsize.Soak(t, 3000)
 	list := mistakes.Faults
 	fits := func(f *mistakes.Fault, valid *link.CreateRequest) bool { return f.Fits == nil || f.Fits(valid) }
 	rapid.Check(t, func(t *rapid.T) {

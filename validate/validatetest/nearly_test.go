@@ -56,6 +56,7 @@ func TestNearlyValidDistribution(t *testing.T) {
 // Every fault of a pair is drawn and found.
 func TestNearlyValidPair(t *testing.T) {
 	testsize.Checks(t, 40)
+	testsize.Soak(t, 2000)
 	rapid.Check(t, func(t *rapid.T) {
 		for range 10 {
 			n := validatetest.NearlyValidPair().Draw(t, "nearly")

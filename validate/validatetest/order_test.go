@@ -129,6 +129,7 @@ func TestPairIsMirrored(t *testing.T) {
 // The order of the entries does not change what is found, nor does a second run.
 func TestOrderOfEntriesMakesNoDifference(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 5000)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := drawSides(t)
 		shuffled := func(s side, label string) (side, []string) {

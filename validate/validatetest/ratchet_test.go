@@ -15,6 +15,7 @@ import (
 // something else, nor of writing once more what is there.
 func TestOldFaultsDoNotStandInTheWay(t *testing.T) {
 	testsize.Checks(t, 40)
+	testsize.Soak(t, 1000)
 	const key, value = "reconnect.backoff.max.ms", "20000"
 	rapid.Check(t, func(t *rapid.T) {
 		n := validatetest.NearlyValid().Draw(t, "nearly valid")

@@ -15,6 +15,7 @@ import (
 // the half which dials comes second.
 func TestValidPairsAreClean(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 3000)
 	for _, shape := range linktest.Shapes() {
 		t.Run(shape, func(t *testing.T) {
 			rapid.Check(t, func(t *rapid.T) {

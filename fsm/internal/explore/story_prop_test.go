@@ -48,6 +48,7 @@ func (s *story) wander(t *rapid.T, deletes bool) {
 }
 
 func TestLongStories(t *testing.T) {
+	testsize.Soak(t, 5000)
 	for name, policy := range map[string]fsm.Policy{"B": {}, "C": {MidReverseFailover: fsm.MidReverseChecked}, "strict": {Strict: true}} {
 		for _, deletes := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/deletions=%t", name, deletes), rapid.MakeCheck(func(t *rapid.T) {
@@ -62,6 +63,7 @@ func TestLongStories(t *testing.T) {
 // From wherever two halves came to rest, what a plan tells the operators to do is accepted, what it waits for happens
 // by itself, and the goal is reached.
 func TestPlansAreCarriedOut(t *testing.T) {
+	testsize.Soak(t, 5000)
 	goals, done := fsm.Goals()[:4], map[fsm.Goal]bool{}
 	rapid.Check(t, func(t *rapid.T) {
 		for range 5 {

@@ -36,6 +36,7 @@ func drawValue(t *rapid.T, k *link.Key) string {
 // A client setting that both tables define alike is reported for a link and for a mirror, or for neither.
 func TestAlikeSettingsAgree(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 3000)
 	keys := alikeKeys()
 	if len(keys) < 30 {
 		t.Fatalf("only %d keys are alike", len(keys))

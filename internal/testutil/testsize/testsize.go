@@ -55,7 +55,7 @@ func Checks(tb testing.TB, n int) {
 }
 
 // Soak lets rapid draw at most n cases for each property in the job soak, until the test ends. It is for properties
-// that need more than about 20 s of CPU time for that job's 20 000 cases. No other test may run at the same time.
+// that need about a minute or more of CPU time for that job's 20 000 cases. No other test may run at the same time.
 func Soak(tb testing.TB, n int) {
 	tb.Helper()
 	if os.Getenv(SoakVariable) == "1" {

@@ -166,6 +166,7 @@ curl -u "U:§" -X POST -H "Authorization: Basic §" \
 // a file, and searches what the command prints.
 func TestSecretsStayHiddenInDamagedFiles(t *testing.T) {
 	testsize.Checks(t, 40)
+	testsize.Soak(t, 2000)
 	rapid.Check(t, func(t *rapid.T) {
 		secret := rapid.StringMatching(`[A-Z][a-z0-9]{3}[A-Za-z0-9+/]{12,24}`).Draw(t, "secret")
 		file := rapid.SampledFrom(secretFiles).Draw(t, "file")

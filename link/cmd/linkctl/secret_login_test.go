@@ -28,6 +28,7 @@ func ordinaryKeys() (names []string) {
 // TestLoginsStayHidden draws definitions with a password in the address of an ordinary config.
 func TestLoginsStayHidden(t *testing.T) {
 	testsize.Checks(t, 12)
+	testsize.Soak(t, 300)
 	names := ordinaryKeys()
 	rapid.Check(t, func(t *rapid.T) {
 		secret := rapid.StringMatching(`[A-Z][a-z0-9]{3}[A-Za-z0-9+/,?#:;!*]{12,24}`).Draw(t, "secret")

@@ -101,6 +101,7 @@ func printedByLibrary(t *rapid.T, req *link.CreateRequest, config link.Config) (
 // A secret within the value of a key that is not sensitive passes no printer of the library or of the command.
 func TestMarkedSecretPassesNoPrinter(t *testing.T) {
 	testsize.Checks(t, 40)
+	testsize.Soak(t, 3000)
 	keys := []string{"sasl.oauthbearer.token.endpoint.url", "bootstrap.servers", "client.id"}
 	var plainKeys []string
 	for _, k := range link.Keys() {

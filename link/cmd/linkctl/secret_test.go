@@ -30,6 +30,7 @@ func leaked(output, secret string) (string, bool) {
 // searches everything the command prints.
 func TestSecretsStayHidden(t *testing.T) {
 	testsize.Checks(t, 12)
+	testsize.Soak(t, 500)
 	var sensitive []string
 	for _, k := range link.Keys() {
 		if k.Sensitive && !strings.Contains(k.Name, "<") {

@@ -31,6 +31,15 @@ var (
 	shrinks = flag.Bool("progress.shrink", false, "remove the steps that a failure does not need")
 )
 
+// rapidVariable returns a setting of rapid in the environment. That of the job soak does not count: scenarios are slow,
+// and the job progress plays many of them.
+func rapidVariable(name string) string {
+	if os.Getenv(testsize.SoakVariable) == "1" {
+		return ""
+	}
+	return os.Getenv("RAPID_" + name)
+}
+
 // seeds returns the first seed and their number. They are set like those of the project's other properties.
 func seeds(t *testing.T) (first, count uint64) {
 	count = testsize.Of[uint64](uint64(len(openings)), 60)
@@ -39,7 +48,7 @@ func seeds(t *testing.T) (first, count uint64) {
 	}
 
 	for name, value := range map[string]*uint64{"SEED": &first, "CHECKS": &count} {
-		text := os.Getenv("RAPID_" + name)
+		text := rapidVariable(name)
 		flag.Visit(func(f *flag.Flag) {
 			if f.Name == "rapid."+strings.ToLower(name) {
 				text = f.Value.String()
@@ -95,7 +104,7 @@ func (s *scenario) timeLimit() time.Duration {
 
 func TestProgress(t *testing.T) {
 	most := size{topics: 2000, links: 300}
-	if os.Getenv("RAPID_CHECKS") == "" {
+	if rapidVariable("CHECKS") == "" {
 		most = size{topics: 100, links: 20} // TestProgressAtSize has the large ones
 	}
 
