@@ -66,9 +66,9 @@ func (p plannedTopic) produce(clusters []string) {
 	p.Settle()
 }
 
-// mirroringCostsThePeer reports whether the plan that makes the local topic a mirror loses records of the peer.
-func mirroringCostsThePeer(from fsm.TopicPair, conditions fsm.Conditions) bool {
-	steps, err := fsm.Plan(from, fsm.GoalMirror, conditions)
+// beingTheSourceCostsThePeer reports whether the plan that makes the local topic the source loses records of the peer.
+func beingTheSourceCostsThePeer(from fsm.TopicPair, conditions fsm.Conditions) bool {
+	steps, err := fsm.Plan(from, fsm.GoalSource, conditions)
 	return err == nil && slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return s.Side == fsm.Peer && s.LosesRecords })
 }
 
@@ -142,7 +142,7 @@ func TestPlansReachTheirGoal(t *testing.T) {
 			if !fsm.Writable(from.Local.Status) && !fsm.Writable(from.Peer.Status) {
 				return // no topic with records is left, or the strict policy rejects its failover
 			}
-			if goal == "STOPPED" && mirroringCostsThePeer(from, conditions) {
+			if goal == "STOPPED" && beingTheSourceCostsThePeer(from, conditions) {
 				return // only a goal that makes a topic a mirror may cost records of the peer
 			}
 			t.Fatal(err)
