@@ -119,13 +119,15 @@ func TestASealedExportKeepsEverything(t *testing.T) {
 
 // A cluster that imports the listings of another one has the same listings, except for the lags, which are not stored.
 //
-// The exception is PENDING_RESTORE, which becomes the status before it.
+// There are two exceptions: PENDING_RESTORE becomes the status before it, and a topic whose status the state of its link
+// hides is stored as ACTIVE, which has no error.
 func TestImportedListingsAreListedAgain(t *testing.T) {
 	checkHistories(t, 20, func(t *rapid.T, h *history) {
 		h.play(h.send, func(t *rapid.T) {
 			id := eitherCluster.Draw(t, "listed")
 			isHidden := func(m store.Mirror) bool { return m.Status != m.State.Status && m.State.Status != link.MirrorActive }
-			if !slices.ContainsFunc(h.mirrors(h.Cluster(id), store.MirrorQuery{}), isHidden) && rapid.IntRange(0, 15).Draw(t, "now") != 15 {
+			mirrors := h.mirrors(h.Cluster(id), store.MirrorQuery{})
+			if !slices.ContainsFunc(mirrors, isHidden) && rapid.IntRange(0, 15).Draw(t, "now") != 15 {
 				return // the check is slow, and most can go wrong while the state of a link hides a pending status
 			}
 			want := listingsOf(t, h.Cluster(id))
@@ -141,6 +143,9 @@ func TestImportedListingsAreListedAgain(t *testing.T) {
 			for i := range want.Mirrors {
 				m := &want.Mirrors[i]
 				m.MirrorLags = nil
+				if slices.ContainsFunc(mirrors, func(o store.Mirror) bool { return o.Topic == m.MirrorTopicName && isHidden(o) }) {
+					m.MirrorTopicError = link.MirrorNoError
+				}
 				if m.MirrorStatus == link.MirrorPendingRestore {
 					m.MirrorStatus = link.MirrorPendingSetupForRestore
 				}

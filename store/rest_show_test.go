@@ -53,7 +53,7 @@ func TestAFailedWriteEndsTheListOfRemnants(t *testing.T) {
 		}
 		return len(p), nil
 	})
-	matches(t, c.Do(t.Context(), store.Call{Operation: link.OpListLinks, To: failsOnce}).Err, errBroken)
+	wantErrorIs(t, c.Do(t.Context(), store.Call{Operation: link.OpListLinks, To: failsOnce}).Err, errBroken)
 }
 
 func TestListsAreWrittenInParts(t *testing.T) {

@@ -366,7 +366,10 @@ func TestADamagedNoteEndsAWatch(t *testing.T) {
 	matches(t, second(c.CreateLink(ctx, "L", fromB(), skipRemote())), nil)
 	record, err := disk.Get(ctx, "c/a/l/L")
 	matches(t, err, nil)
-	matches(t, second(disk.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: record.Key, Value: record.Value}, {Key: "c/a/w", Value: []byte("damaged")}}})), nil)
+	note, err := disk.Get(ctx, "c/a/w")
+	matches(t, err, nil)
+	cut := kv.Op{Key: note.Key, Value: note.Value[:len(note.Value)-1]}
+	matches(t, second(disk.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: record.Key, Value: record.Value}, cut}})), nil)
 
 	for e, err := range c.Watch(ctx, record.Revision) {
 		if !errors.Is(err, store.ErrRecord) {
