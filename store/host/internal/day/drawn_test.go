@@ -238,7 +238,12 @@ func (c drawnDay) play(t *testing.T) {
 	}
 
 	stop()
-	time.Sleep(c.delayLimit() + 5*sec + 2*time.Duration(c.moreTrips)*c.roundTrip)
+	// The lag needs its time after the last record has arrived. That record can be later than delayLimit, which is for
+	// 99 % of the records of a steady link.
+	lagLimit := 5*sec + 2*time.Duration(c.moreTrips)*c.roundTrip
+	time.Sleep(c.delayLimit())
+	d.wantCatchUp(lagLimit, 0, live)
+	time.Sleep(lagLimit)
 	if lag, missing := d.shownLag(live), d.missing(live); lag != 0 || missing != 0 {
 		t.Errorf("without producers, the lag is %d, and %d records are missing", lag, missing)
 	}
