@@ -269,7 +269,8 @@ func (w *world) rows() [4]any { return [4]any{w.west.half, w.west.topics, w.east
 func (w *world) clone() *world {
 	copied := &world{t: w.t, isQuiet: true}
 	east, west := *w.east, *w.west
-	copied.east, copied.west, east.other, west.other = &east, &west, &west, &east
+	copied.east, copied.west = &east, &west
+	east.other, west.other = &west, &east
 	for _, c := range copied.clusters() {
 		c.world, c.topics, c.worker = copied, maps.Clone(c.topics), work.New(c, c, c)
 		c.worker.SetDeleteLog(c.DeleteLog)

@@ -22,7 +22,7 @@ func (c *cluster) wantWaiting(status link.MirrorStatus, reason link.TaskErrorCod
 	}
 }
 
-// edit changes the stored state of the topic behind the worker's back.
+// edit changes the stored state of the topic without calling the worker.
 func (c *cluster) edit(edit func(*fsm.MirrorState)) {
 	row := c.row(orders)
 	edit(&row.State)

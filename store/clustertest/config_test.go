@@ -53,7 +53,7 @@ func TestLinkConfigsOfNoLink(t *testing.T) {
 		t.Errorf("on the cluster without a half: %v, want ErrLinkNotFound", err)
 	}
 	if _, err := w.World.LinkConfigs(t.Context(), "north", "dr"); err == nil {
-		t.Error("a missing cluster is no error")
+		t.Error("LinkConfigs of a missing cluster returns nil, want an error")
 	}
 	w.Crash("west")
 	if _, err := w.World.LinkConfigs(t.Context(), "west", "dr"); !errors.Is(err, kv.ErrClosed) {

@@ -138,7 +138,7 @@ func ruleIndex(t *testing.T, all []validate.Rule) string {
 	}
 
 	if len(remaining) > 0 {
-		t.Fatalf("the family %q begins at %s, which is no rule after the previous family", remaining[0].heading, remaining[0].first)
+		t.Fatalf("the family %q begins at %s, but no rule after the previous family has that code", remaining[0].heading, remaining[0].first)
 	}
 	return contents.String() + tables.String()
 }

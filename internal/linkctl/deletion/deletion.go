@@ -10,8 +10,8 @@ type Planned struct {
 	Link                  string
 	// Topic and SourceTopic are empty for a link.
 	Topic, SourceTopic string
-	// Replaced is set if the resource gets a new link or topic, which may have another name or cluster. A mirror of
-	// another source topic is no replacement.
+	// Replaced is set if the resource gets a new link or topic, which may have another name or cluster. It is not set
+	// if the new mirror topic copies another source topic.
 	Replaced bool
 	// Stopped is set for a topic that was promoted or failed over.
 	Stopped bool
