@@ -266,11 +266,12 @@ func TestNoProblemShowsASlippedSecret(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := linktest.CreateRequest().Draw(t, "request")
 		key := rapid.SampledFrom([]string{"ssl.key.password", "ssl.keystore.password", "ssl.truststore.password"}).Draw(t, "key")
-		slipped := slices.Repeat([]link.Config{link.NewConfig(key, ""), link.NewConfig(secret, "")}, rapid.IntRange(1, 3).Draw(t, "times"))
+		name := link.Config{Name: secret, Null: rapid.Bool().Draw(t, "null")}
+		slipped := slices.Repeat([]link.Config{link.NewConfig(key, ""), name}, rapid.IntRange(1, 3).Draw(t, "times"))
 		wrong := withConfigs(r, slices.Insert(slices.Clone(r.Configs), rapid.IntRange(0, len(r.Configs)).Draw(t, "place"), slipped...))
 		var changes []link.ConfigChange
 		for _, c := range wrong.Configs {
-			changes = append(changes, link.SetConfig(c.Name, c.Value.Reveal()))
+			changes = append(changes, link.ConfigChange{Name: c.Name, Value: c.Value, Null: c.Null, Operation: link.OperationSet})
 		}
 
 		opts := &validate.Options{Literal: rapid.Bool().Draw(t, "literal")}
