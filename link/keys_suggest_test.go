@@ -127,6 +127,8 @@ func oneEdit(t *rapid.T, name string) string {
 	return name[:i] + name[i+1:i+2] + name[i:i+1] + name[i+2:]
 }
 
+// One edit of a key gets a suggestion that is as near as that key. The exception is an edit that makes a common
+// mistake, such as sasl.protocol from ssl.protocol: it gets the key that people mean by it.
 func TestSuggestKeyOneEdit(t *testing.T) {
 	names := keyNames(func(k *Key) bool { return k.Category != CategoryInternal })
 	rapid.Check(t, func(t *rapid.T) {
@@ -137,6 +139,9 @@ func TestSuggestKeyOneEdit(t *testing.T) {
 			if ok {
 				t.Fatalf("SuggestKey(%q) = %q for a key", edited, got)
 			}
+			return
+		}
+		if meant, common := slips[foldName(edited)]; common && got == meant {
 			return
 		}
 		if !ok || (got != name && distance(foldName(strings.TrimSpace(edited)), got) > 1) {
