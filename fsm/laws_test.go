@@ -61,7 +61,7 @@ func TestNoFieldOutlivesItsStatus(t *testing.T) {
 	})
 }
 
-// An event that is repeated at once changes nothing, except that link-deleted makes a STOPPED topic REGULAR.
+// A topic's event that is repeated at once changes nothing, except that link-deleted makes a STOPPED topic REGULAR.
 func TestARepeatedEventChangesNothing(t *testing.T) {
 	checkFire(t, func(f *fired) bool {
 		if f.err != nil {

@@ -92,7 +92,8 @@ func resultsOf(t *rapid.T, call store.Call, reply store.Reply) []link.AlterMirro
 	return list.Data
 }
 
-// After any history, the import of a sealed export has the same links, secrets, mirror topics, counts and duties.
+// After any history of a store with a Keyring, the import of a sealed export has the same links, secrets, mirror
+// topics, counts and duties.
 func TestASealedExportKeepsEverything(t *testing.T) {
 	checkHistories(t, 20, func(t *rapid.T, h *history) {
 		h.play(h.send, func(t *rapid.T) {
@@ -198,6 +199,8 @@ func TestAllReadsAgree(t *testing.T) {
 func isSameMirror(a, b store.Mirror) bool { return reflect.DeepEqual(a, b) }
 
 // Whichever call of the backend or the log fails, a method returns that error, or has the same outcome as without it.
+//
+// If a verb fails for one of its topics, Cluster.Do answers as the API does: with the error code 500 for that topic.
 func TestNoFailureIsHidden(t *testing.T) {
 	checkHistories(t, 30, func(t *rapid.T, h *history) {
 		h.play(h.send, checkNothing)
@@ -339,7 +342,8 @@ func runOnCopy(h *history, id, exported string, method storeMethod, n int) (run 
 	return run
 }
 
-// After any history, no secret is readable in an answer, an error, a log line, a record or an export.
+// After any history of a store with a Keyring, no value of a sensitive config is readable in an answer, an error, a
+// log line, a record or an export.
 func TestNoHistoryShowsASecret(t *testing.T) {
 	checkHistories(t, 20, func(t *rapid.T, h *history) {
 		var shown bytes.Buffer
@@ -352,7 +356,8 @@ func TestNoHistoryShowsASecret(t *testing.T) {
 	})
 }
 
-// However wrong a request is, its secrets are readable in no answer, error, log line, event, record or export.
+// However wrong a request is, the values of its sensitive and unknown configs are readable in no answer, error, log
+// line, event, record or export of a store with a Keyring.
 func TestNoRequestShowsASecret(t *testing.T) {
 	inLogin := strings.NewReplacer(`password="`, `password="`+secretMark, `password='`, `password='`+secretMark, `Secret="`, `Secret="`+secretMark)
 	drawMarked := func(t *rapid.T, from *rapid.Generator[*link.CreateRequest]) *link.CreateRequest {

@@ -15,7 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"
 )
 
-// The order of changes makes no difference to the errors of Alter, nor to the configs that result.
+// The order of changes to different configs makes no difference to the errors of Alter, nor to the configs that result.
 func TestAlterIgnoresTheOrderOfChanges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		configs, changes, opts := drawAlteration(t)
@@ -155,7 +155,7 @@ func TestSpellingChangesNoError(t *testing.T) {
 	})
 }
 
-// Compare gives the same sorted difference for every order of the listed and the wanted configs.
+// Compare gives the same sorted difference for every order of the listed and the wanted configs, if no name is repeated.
 func TestCompareIgnoresTheOrderOfConfigs(t *testing.T) {
 	lists := func(d *validate.Difference) string {
 		return fmt.Sprint(d.Set, d.Reset, d.Fixed, d.Hidden, d.Unresolved, errorCodes(d.Invalid))
