@@ -2,6 +2,7 @@ package fsm_test
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -22,6 +23,13 @@ func TestVerdictReadsItsJSON(t *testing.T) {
 				t.Fatalf("%s: %+v, %v", text, got, err)
 			}
 		}
+	}
+}
+
+func TestAGuardWithAnUnknownFactIsAnError(t *testing.T) {
+	var g fsm.Guard
+	if err := g.UnmarshalText([]byte("force & !sunny")); err == nil || !strings.Contains(err.Error(), "sunny") {
+		t.Errorf("the guard is read as %q; want an error that names the fact, got %v", g, err)
 	}
 }
 
