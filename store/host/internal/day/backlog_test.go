@@ -127,22 +127,32 @@ func TestAFewDeepPartitionsOfABacklogRaiseNoAlarm(t *testing.T) {
 
 // LIMITS.md has these figures. A modest partition gets more records than an equal part of the line carries, so only the
 // end of the backlog limits its wait.
+//
+// After the pause, the sizes of the records are unknown, so their number decides the order. The old partitions then lack
+// 18 to 20 records. A quiet one that lacks as many waits until each of them has had its first read.
 func TestTheWaitBesideABacklogOfLargeEntries(t *testing.T) {
 	skipIfShort(t)
 	testsize.NeedsFull(t)
-	bubble.Test(t, func(t *testing.T) {
-		d, quiet, modest, old := startWithBystanders(t)
-		d.fill(old, 20, MB)
-		d.mirror(old)
-		time.Sleep(20 * sec)
-		d.interrupt(pause, 20*sec)
+	for name, tc := range map[string]struct{ pause, quietWait time.Duration }{
+		"quiet partitions lack fewer records": {pause: 10 * sec, quietWait: 25 * sec},
+		"quiet partitions lack more records":  {pause: 60 * sec, quietWait: 100 * sec},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				d, quiet, modest, old := startWithBystanders(t)
+				d.fill(old, 20, MB)
+				d.mirror(old)
+				time.Sleep(20 * sec)
+				d.interrupt(pause, tc.pause)
 
-		resumed := time.Now()
-		d.wantCatchUp(30*time.Minute, 5*sec, old)
-		quietWait, modestWait := d.longestWait(quiet, resumed), d.longestWait(modest, resumed)
-		t.Logf("quiet topics wait up to %v, and modest ones %v", quietWait.Round(sec), modestWait.Round(sec))
-		if quietWait > 25*sec {
-			t.Error("want at most 25 s for the quiet topics")
-		}
-	})
+				resumed := time.Now()
+				d.wantCatchUp(30*time.Minute, 5*sec, old)
+				quietWait, modestWait := d.longestWait(quiet, resumed), d.longestWait(modest, resumed)
+				t.Logf("quiet topics wait up to %v, and modest ones %v", quietWait.Round(sec), modestWait.Round(sec))
+				if quietWait > tc.quietWait {
+					t.Errorf("want at most %v for the quiet topics", tc.quietWait)
+				}
+			})
+		})
+	}
 }
