@@ -64,7 +64,7 @@ func TestDecodeMalformed(t *testing.T) {
 		{"UTF-16, the other way", "\x00{\x00}", `malformed-utf8 "" 0`, "the document is UTF-16"},
 		{"cut in half of a pair", `{"remote_cluster_id":"\ud800`, `malformed-truncated "/remote_cluster_id" 22`, "too early"},
 		{"not UTF-8 in a string", "{\"configs\":[{\"name\":\"a\xff\"", `malformed-utf8 "/configs/0/name" 22`, "not UTF-8"},
-		{"a lone continuation byte", "{\"configs\":[{\"name\":\"a\x80\"", `malformed-utf8 "/configs/0/name" 22`, "not UTF-8"},
+		{"a lone continuation byte", "{\"remote_cluster_id\":\"a\x80\"}", `malformed-utf8 "/remote_cluster_id" 23`, "not UTF-8"},
 		{"not UTF-8 between", "{\xe4:1}", `malformed-utf8 "" 1`, "not UTF-8"},
 		{"half of a pair", `{"remote_cluster_id":"\ud800x"}`, `malformed-utf8 "/remote_cluster_id" 22`, "surrogate"},
 		{"other half", `{"remote_cluster_id":"\uDC00"}`, `malformed-utf8 "/remote_cluster_id" 22`, "surrogate"},
