@@ -217,6 +217,32 @@ func TestHalfCountsChangesAndDoesNotAllocate(t *testing.T) {
 	}
 }
 
+// A server's own code may have stored a field that the status does not have. A worker saves only a new revision.
+func TestClearingAStrayFieldRaisesTheRevision(t *testing.T) {
+	activeWith := func(s fsm.MirrorState) fsm.Topic {
+		s.Status = link.MirrorActive
+		topic := ordersIn(s)
+		topic.Loss = link.LossAccepted
+		return topic
+	}
+	for name, tc := range map[string]struct {
+		topic fsm.Topic
+		event fsm.Event
+	}{
+		"error":        {activeWith(fsm.MirrorState{Error: link.MirrorErrorUnknown}), fsm.EventAcceptLoss},
+		"cause":        {activeWith(fsm.MirrorState{Cause: fsm.Promoted}), fsm.EventAcceptLoss},
+		"stop offsets": {activeWith(fsm.MirrorState{StopOffsets: []int64{3}}), fsm.EventAcceptLoss},
+		"source":       {fsm.Topic{Name: "orders", Source: "orders", State: fsm.MirrorState{Status: fsm.Regular}}, fsm.EventLinkDeleted},
+	} {
+		t.Run(name, func(t *testing.T) {
+			next, err := twoWayHalf().Fire(tc.topic, fsm.MirrorEvent{Name: tc.event}, fsm.Observation{Loss: link.LossProved})
+			if err != nil || next.Revision != tc.topic.Revision+1 {
+				t.Errorf("the result is %+v (%v), want the next revision", next, err)
+			}
+		})
+	}
+}
+
 func TestAChangeOfOtherConfigsKeepsALinkPaused(t *testing.T) {
 	half := twoWayHalf()
 	for _, event := range []fsm.Event{fsm.EventPauseLink, fsm.EventConfigChange} {

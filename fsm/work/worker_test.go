@@ -291,6 +291,16 @@ func TestTheSourceFindsTheEndOfAReversalWithoutAMessage(t *testing.T) {
 	w.wantCode(w.west.deleteLink(false), "live-mirrors")
 }
 
+// PeerView.MirrorsAnother is for a creation. If it ended the fence, the reversal could miss the source's next records.
+func TestASourceStaysFencedWhileTheOtherTopicIsPending(t *testing.T) {
+	w := mirroring(t)
+	w.play(w.west.reaches(link.ReverseAndStart, w.west.is(link.MirrorPendingStopped)))
+	w.west.mirrorsAnother = true
+	if err := w.east.work(); err != nil || !w.east.is(link.MirrorPendingMirror)() {
+		w.fatalf("the error is %v, want none, and a source that is still PENDING_MIRROR", err)
+	}
+}
+
 func TestARestoreWaitsBeforeItTruncates(t *testing.T) {
 	editStop := func(edit func(*fsm.MirrorState)) func(*world) {
 		return func(w *world) { w.west.edit(edit) }

@@ -70,6 +70,7 @@ type cluster struct {
 	reportedLoss      link.LossKind
 	hasLostSource     bool
 	mirroredAnother   bool
+	mirrorsAnother    bool // its views say so
 }
 
 func newWorld(t testingT) *world {
@@ -384,6 +385,7 @@ func (c *cluster) Truncate(ctx context.Context, t fsm.Topic, offsets []int64) er
 func (c *cluster) View(ctx context.Context, linkName, topic string) (view fsm.PeerView, _ error) {
 	err := c.call(ctx, "View", func() (err error) {
 		view, err = c.other.worker.View(ctx, linkName, topic, true, !c.other.mirroredAnother)
+		view.MirrorsAnother = view.MirrorsAnother || c.other.mirrorsAnother
 		return err
 	})
 	return view, err
