@@ -43,6 +43,7 @@ var (
 // Under Literal, a word that looks like a stand-in changes no problem of Create, Alter, CheckPair or CreateMirror.
 func TestUnderLiteralNoWordIsAStandIn(t *testing.T) {
 	testsize.Checks(t, 30)
+	testsize.Soak(t, 2000) // each case has 30 inputs
 	all := writtenCases(t)
 	written := rapid.Custom(func(t *rapid.T) validatetest.Case { return uniform.Pick(t, "written", all...) })
 	cases := rapid.OneOf(written, validatetest.AnyCase()).Filter(func(c validatetest.Case) bool {

@@ -25,6 +25,7 @@ func TestLiteralWords(t *testing.T) {
 		{"no port", "bootstrap-without-port", []string{"bootstrap.servers", "kafka.WORD.example.com"}},
 		{"wrong port", "bootstrap-malformed", []string{"bootstrap.servers", "kafka.WORD.example.com:99999"}},
 		{"word as port", "bootstrap-malformed", []string{"bootstrap.servers", "WORD:WORD"}},
+		{"stars after the word", "bootstrap-malformed", []string{"bootstrap.servers", "WORD***:99999"}},
 		{"semicolon", "bootstrap-malformed", []string{"bootstrap.servers", "kafka.WORD.example.com:9092;b.example.com:9092"}},
 		{"address", "", []string{"bootstrap.servers", "kafka.WORD.example.com:9092"}},
 		{"key before the login", "jaas-malformed", sasl("sasl.jaas.config=" + strings.Replace(plainLogin, "alice", "WORD", 1))},
