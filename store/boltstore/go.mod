@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270103113924-72f9e8216077
+	github.com/clusterlink-go/clusterlink v0.0.0-20270103132000-aa3d044bf780
 	go.etcd.io/bbolt v1.5.0
 )
 
