@@ -12,10 +12,10 @@ import (
 
 // The long jobs.
 const (
-	deepTimeout  = 55 * time.Minute
-	soakChecks   = 20_000
-	soakSteps    = 100_000_000
-	processCalls = 2_000
+	deepTimeout      = 55 * time.Minute
+	soakChecks       = 20_000
+	soakMachineSteps = 100_000_000
+	processCalls     = 2_000
 )
 
 // crashes lists the durable backends, and how often a process of each is killed.
@@ -44,15 +44,7 @@ func (g *gate) deepSteps() []step {
 		long.fuzzTime = deepTimeout
 		return []step{{"deep-fuzz", fmt.Sprintf("every fuzz target, for %s together", deepTimeout), long.fuzz}}
 	case "soak":
-		long := *g
-		long.env = slices.Concat(g.env, []string{
-			"RAPID_CHECKS=" + strconv.Itoa(soakChecks), "FSM_SOAK_STEPS=" + strconv.Itoa(soakSteps), testsize.SoakVariable + "=1",
-		})
-		return []step{
-			{"deep-soak", fmt.Sprintf("every property %d times, or less often if it is slow, and %d steps of the mirror machine, compared with a simple model", soakChecks, soakSteps), long.long("./...")},
-			{"deep-soak/examples", "the same for the properties of the control plane and of the README", long.longIn(examplesModule, nil, "./controlplane", "./readme")},
-			{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")},
-		}
+		return g.soakSteps()
 	case "mutate":
 		return []step{
 			{"mutate-rows", "changed rows in the tables of the state machines, found by oracles and properties", g.long(
@@ -131,6 +123,24 @@ func (g *gate) deepSteps() []step {
 	default:
 		return nil
 	}
+}
+
+// soakSteps returns the steps of the job soak. The explorer uses one core, so it runs beside the properties.
+func (g *gate) soakSteps() []step {
+	long := *g
+	long.env = slices.Concat(g.env, []string{
+		"RAPID_CHECKS=" + strconv.Itoa(soakChecks), "FSM_SOAK_STEPS=" + strconv.Itoa(soakMachineSteps), testsize.SoakVariable + "=1",
+	})
+	properties := []step{
+		{"deep-soak", fmt.Sprintf("every property %d times, or less often if it is slow, and %d steps of the mirror machine, compared with a simple model", soakChecks, soakMachineSteps), long.long("./...")},
+		{"deep-soak/examples", "the same for the properties of the control plane and of the README", long.longIn(examplesModule, nil, "./controlplane", "./readme")},
+	}
+	explorer := []step{{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")}}
+
+	if len(g.only) > 0 {
+		return slices.Concat(properties, explorer)
+	}
+	return overlap(properties, explorer)
 }
 
 // nightlySteps returns the checks that are too slow for the gate, but take only minutes.
