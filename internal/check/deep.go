@@ -137,10 +137,7 @@ func (g *gate) soakSteps() []step {
 	}
 	explorer := []step{{"deep-explore", "the explorer, with large models", g.long("./fsm/internal/explore", "-run=^TestDeep$", "-v", "-explore.writes=1")}}
 
-	if len(g.only) > 0 {
-		return slices.Concat(properties, explorer)
-	}
-	return overlap(properties, explorer)
+	return g.sideBySide(properties, explorer)
 }
 
 // nightlySteps returns the checks that are too slow for the gate, but take only minutes.

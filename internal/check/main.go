@@ -191,8 +191,14 @@ func (g *gate) steps() []step {
 		}
 	}
 
+	return append(first, g.sideBySide(waiting, busy)...)
+}
+
+// sideBySide returns the steps of both lists, which overlap. Under -only they run one after another instead,
+// because the background would also run the steps that were not chosen.
+func (g *gate) sideBySide(steps, beside []step) []step {
 	if len(g.only) > 0 {
-		return slices.Concat(first, waiting, busy)
+		return slices.Concat(steps, beside)
 	}
-	return append(first, overlap(waiting, busy)...)
+	return overlap(steps, beside)
 }
