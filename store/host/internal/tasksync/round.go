@@ -49,7 +49,7 @@ type rounds struct {
 
 	failures     int // in a row
 	failingSince time.Time
-	hasShown     bool          // the last report had an error
+	hasShown     bool          // an error of this process may still be stored
 	unfinished   atomic.Uint64 // see [linktask.Round]
 	pruned       pruning       // the last one that has succeeded since the task had no error
 	// cleanAt is the roster under which the task last had no error. Until it changes, no error is that of a host that has left.
@@ -226,6 +226,7 @@ func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message stri
 		prunes = prunes || now.stored != r.pruned.stored || now.at.Sub(r.pruned.at) >= prunePeriod
 	}
 
+	r.hasShown = r.hasShown || code != "" // a report that fails may be stored all the same
 	if err := r.changeTask(ctx, r.link, r.name, round, prunes, func(fsm.TaskStatus) bool { return true }); err != nil {
 		return err
 	}

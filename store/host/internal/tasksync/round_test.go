@@ -202,6 +202,36 @@ func TestAProcessRemovesOnlyItsOwnError(t *testing.T) {
 	}
 }
 
+// The link's host would look for the error only after ten minutes, if it has just seen that the topic is still copied.
+func TestAProcessWithoutTheLinkRemovesItsErrorWithItsLastTopic(t *testing.T) {
+	for name, c := range map[string]struct {
+		answer        error
+		changesConfig bool
+	}{
+		"after an answered report":       {},
+		"after an unanswered report":     {answer: errBroken},
+		"just after a change of configs": {changesConfig: true},
+	} {
+		run(t, offsetTask, name, func(_ *testing.T, p *process) {
+			p.fetch("a")
+			p.pass(time.Second)
+			p.fail("remote offsets", errDenied)
+			p.fail("ReportRound", c.answer)
+			p.pass(period)
+			*p.task(offsetTask) = fsm.TaskStatus{State: link.TaskInError, Error: link.TaskAuthorizationError, Message: "denied"}
+			p.fail("ReportRound", nil)
+
+			if c.changesConfig {
+				p.setConfig("metadata.max.age.ms", "7000")
+				p.fetch("a")
+			}
+			p.RemoveTopic("dr", "a")
+			p.pass(period)
+			p.wantTask(offsetTask, "", "")
+		})
+	}
+}
+
 func TestARoundReportsOnlyForTheTopicsThatItHadThroughout(t *testing.T) {
 	for name, c := range map[string]struct{ before, during func(*process) }{
 		"a topic comes": {func(*process) {}, func(p *process) { p.fetch(topicOfAnother) }},

@@ -210,6 +210,7 @@ func (e *Engine) syncOf(l *store.Link) *topicSync {
 	for _, name := range [...]link.TaskName{link.TaskTopicConfigsSync, link.TaskConsumerOffsetSync} {
 		if s.copies(name) {
 			r := &rounds{Engine: e, link: l, rules: s.rules, name: name, topics: s}
+			r.hasShown = taskOf(l, name).Error != "" // perhaps by the sync that this one replaces
 			r.work = func(ctx context.Context, a *scheduler.Attempt) error { return s.syncAll(ctx, a, r) }
 			s.rounds = append(s.rounds, r.task())
 		}
