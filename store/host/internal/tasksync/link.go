@@ -66,11 +66,12 @@ func (n notDone) Describe() scheduler.Description {
 func (n notDone) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, error) {
 	round := linktask.Round{Shares: linktask.AllShares}
 	if slices.Contains(n.cfg.Server.Own, n.name) { // perhaps only since this start
-		return scheduler.Finished, n.changeTask(ctx, n.link, n.name, round, false, func(t fsm.TaskStatus) bool { return t.Message == notDoneMessage })
+		_, err := n.changeTask(ctx, n.link, n.name, round, false, func(t fsm.TaskStatus) bool { return t.Message == notDoneMessage })
+		return scheduler.Finished, err
 	}
 
 	// It is repeated, because the probe sets the task ACTIVE when the other half appears.
 	round.Code, round.Message = link.TaskMisconfigurationError, notDoneMessage
-	err := n.changeTask(ctx, n.link, n.name, round, false, func(t fsm.TaskStatus) bool { return t.Message != notDoneMessage })
+	_, err := n.changeTask(ctx, n.link, n.name, round, false, func(t fsm.TaskStatus) bool { return t.Message != notDoneMessage })
 	return scheduler.Pause(scheduler.MaxBackoff), err
 }

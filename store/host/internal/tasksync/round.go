@@ -58,13 +58,15 @@ type rounds struct {
 
 // pruning has the circumstances of a report that also removes the errors of topics which are no longer copied. That may
 // read all mirror topics of the link. While a task has an error, each host prunes after a change of the hosts or of its
-// own shares. The link's host also prunes after the error has changed, and otherwise once in each prunePeriod.
+// own shares. The link's host also prunes after the error has changed or the link has become ACTIVE again, and otherwise
+// once in each prunePeriod.
 type pruning struct {
 	at     time.Time
 	roster kv.Revision
 	shares uint64 // of this process
 	// stored is the task before the report, if this process is the host of the link.
-	stored fsm.TaskStatus
+	stored      fsm.TaskStatus
+	activations uint64 // see [topicSync]
 }
 
 var _ scheduler.Explainer = (*rounds)(nil)
@@ -213,21 +215,24 @@ func (r *rounds) Explain(ctx context.Context, _ *scheduler.Attempt, err error, _
 // show stores the result of a round: an error, or a success if code is empty.
 func (r *rounds) show(ctx context.Context, code link.TaskErrorCode, message string) error {
 	round := linktask.Round{Shares: linktask.AllShares, Unfinished: r.unfinished.Load(), Code: code, Message: message}
+	var activations uint64
 	if r.topics != nil {
+		activations = r.topics.activations.Load()
 		round.Shares = sharesOf(r.topics.duties()) // the next host reports for a topic that has moved meanwhile
 		round.Yields = r.cleanAt == r.cfg.Seam.RosterSeen()
 	}
 
-	now := pruning{at: time.Now(), roster: r.cfg.Seam.RosterSeen(), shares: round.Shares}
+	now := pruning{at: time.Now(), roster: r.cfg.Seam.RosterSeen(), shares: round.Shares, activations: activations}
 	prunes := now.roster != r.pruned.roster || now.shares != r.pruned.shares
 	if own := r.cfg.OwnLink(r.link.Name); own != nil {
 		// The link's host looks more often, because the report of a stopped topic's last host may arrive late.
 		now.stored = taskOf(own, r.name)
-		prunes = prunes || now.stored != r.pruned.stored || now.at.Sub(r.pruned.at) >= prunePeriod
+		prunes = prunes || now.stored != r.pruned.stored || now.activations != r.pruned.activations || now.at.Sub(r.pruned.at) >= prunePeriod
 	}
 
 	r.hasShown = r.hasShown || code != "" // a report that fails may be stored all the same
-	if err := r.changeTask(ctx, r.link, r.name, round, prunes, func(fsm.TaskStatus) bool { return true }); err != nil {
+	isReported, err := r.changeTask(ctx, r.link, r.name, round, prunes, func(fsm.TaskStatus) bool { return true })
+	if !isReported {
 		return err
 	}
 	r.hasShown = code != ""
@@ -257,19 +262,19 @@ func (e *Engine) readTask(ctx context.Context, l *store.Link, name link.TaskName
 
 // changeTask reports a round if isDue accepts the stored state of its task. It never replaces the error of the probe,
 // and does nothing if the task is switched off or its link has changed.
-func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskName, round linktask.Round, prunes bool, isDue func(fsm.TaskStatus) bool) error {
+func (e *Engine) changeTask(ctx context.Context, l *store.Link, name link.TaskName, round linktask.Round, prunes bool, isDue func(fsm.TaskStatus) bool) (isReported bool, err error) {
 	// The tasks of a link share its record and often fail together, and the next failure may be a timeout away.
 	for attempt := 1; ; attempt++ {
 		now, stored, err := e.readTask(ctx, l, name)
 		if err != nil || stored.Error == link.TaskRemoteLinkNotFound || !isDue(stored) {
-			return shared.IgnoreOvertaken(err)
+			return false, shared.IgnoreOvertaken(err)
 		}
 
 		ctx, cancel := context.WithTimeout(ctx, e.cfg.StoreTimeout)
 		err = shared.MarkOvertaken(e.cfg.Seam.ReportRound(ctx, &now, name, round, prunes))
 		cancel()
 		if !errors.Is(err, shared.ErrOvertaken) || attempt == maxTaskConflicts {
-			return err
+			return err == nil, err
 		}
 	}
 }

@@ -232,6 +232,38 @@ func TestAProcessWithoutTheLinkRemovesItsErrorWithItsLastTopic(t *testing.T) {
 	}
 }
 
+func TestAnErrorEndsWithATopicThatStopsDuringAShortOutage(t *testing.T) {
+	run(t, offsetTask, "the report of its end is skipped", func(_ *testing.T, p *process) {
+		p.fetch("a")
+		p.fail("remote offsets", errDenied)
+		p.start()
+		p.pass(2 * period)
+		p.wantTask(offsetTask, link.TaskAuthorizationError, "")
+
+		p.link.State.Health = fsm.Unavailable
+		p.RemoveTopic("dr", "a")
+		p.pass(time.Second)
+		p.link.State.Health = fsm.Healthy
+		p.pass(period)
+		p.wantTask(offsetTask, "", "")
+	})
+	run(t, offsetTask, "it was another host's topic", func(_ *testing.T, p *process) {
+		p.fetch("a")
+		p.showOfAnother(errorOfAnother)
+		p.start()
+		p.pass(2 * period)
+		p.wantTask(offsetTask, errorOfAnother.Error, "")
+
+		down := p.link
+		down.State.Health = fsm.Unavailable
+		p.SetLink(&down)
+		p.copiedByOthers = 0
+		p.start()
+		p.pass(period)
+		p.wantTask(offsetTask, "", "")
+	})
+}
+
 func TestARoundReportsOnlyForTheTopicsThatItHadThroughout(t *testing.T) {
 	for name, c := range map[string]struct{ before, during func(*process) }{
 		"a topic comes": {func(*process) {}, func(p *process) { p.fetch(topicOfAnother) }},

@@ -50,6 +50,8 @@ type topicSync struct {
 	leftReads   atomic.Int32 // see maxLeftReads
 	// overloadedAt is when the server has last looked overloaded; see [apartRead.isOverloaded].
 	overloadedAt [readKinds]atomic.Pointer[time.Time]
+	// activations counts how often hasLink was set. While a link is not ACTIVE, topics can stop but no host can report.
+	activations atomic.Uint64
 
 	// topics has the duty that copies the records of each topic. sorted has the same, or is nil after a change.
 	topics map[string]*Duty
@@ -188,7 +190,10 @@ func (e *Engine) syncLink(l *store.Link, has bool) {
 	defer e.mu.Unlock()
 
 	if has {
-		e.syncOf(l).hasLink = true
+		if s := e.syncOf(l); !s.hasLink {
+			s.hasLink = true
+			s.activations.Add(1)
+		}
 	} else if s := e.byLink[l.Name]; s != nil {
 		s.hasLink = false
 		s.endIfUnused()
