@@ -129,12 +129,13 @@ func TestAFewDeepPartitionsOfABacklogRaiseNoAlarm(t *testing.T) {
 // end of the backlog limits its wait.
 //
 // After the pause, the sizes of the records are unknown, so their number decides the order. The old partitions then lack
-// 18 to 20 records. A quiet one that lacks as many waits until each of them has had its first read.
+// 18 to 20 records. A quiet one that lacks as many waits until each of them has had its first read. It gets more records
+// while it waits, so a pause of 10 s, in which one gets 13, ends on either side by chance.
 func TestTheWaitBesideABacklogOfLargeEntries(t *testing.T) {
 	skipIfShort(t)
 	testsize.NeedsFull(t)
 	for name, tc := range map[string]struct{ pause, quietWait time.Duration }{
-		"quiet partitions lack fewer records": {pause: 10 * sec, quietWait: 25 * sec},
+		"quiet partitions lack fewer records": {pause: 3 * sec, quietWait: 25 * sec},
 		"quiet partitions lack more records":  {pause: 60 * sec, quietWait: 100 * sec},
 	} {
 		t.Run(name, func(t *testing.T) {
