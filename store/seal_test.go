@@ -240,7 +240,7 @@ func TestReseal(t *testing.T) {
 	}
 	const n = 600 // more than a page
 	for i := range n {
-		if _, err := c.CreateLink(t.Context(), fmt.Sprintf("L%03d", i), fromB(skip, fmt.Sprint("Zq-", i)), skipRemote()); err != nil {
+		if _, err := c.CreateLink(t.Context(), fmt.Sprintf("L%03d", i), fromB(skip, fmt.Sprint("Zq-secret-", i)), skipRemote()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -262,7 +262,7 @@ func TestReseal(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, rec := range page.Records {
-		if bytes.Contains(rec.Value, []byte("Zq-")) {
+		if bytes.Contains(rec.Value, []byte("Zq-secret-")) { // a shorter text can occur in a ciphertext by chance
 			t.Fatalf("record %s has a secret", rec.Key)
 		}
 	}
@@ -279,7 +279,7 @@ func TestReseal(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _ = c.CreateMirror(t.Context(), "L007", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)
-	if got := revealed(*seen, skip); got != "Zq-7" {
+	if got := revealed(*seen, skip); got != "Zq-secret-7" {
 		t.Errorf("the dialer got %q", got)
 	}
 }
