@@ -38,6 +38,9 @@ type holdUpLog struct {
 	unwarned map[string]bool
 	// warned has the hold-ups whose end is still to be logged.
 	warned map[holdUp]*heldTopics
+	// absent has the held topics that this process no longer had at the last look. One must be absent twice, because a
+	// host that loses the store stops its topics a moment before it shows the outage.
+	absent map[string]bool
 }
 
 type heldTopics struct {
@@ -133,6 +136,8 @@ func (l *holdUpLog) warn(ctx context.Context, key holdUp, topics map[string]erro
 // logEnds logs the end of each hold-up whose topics have all recovered. Another failure of a topic, its link or the
 // store is no recovery, although it hides the hold-up.
 func (l *holdUpLog) logEnds(ctx context.Context) {
+	wasAbsent := l.absent
+	l.absent = nil
 	if len(l.warned) == 0 {
 		return
 	}
@@ -147,9 +152,14 @@ func (l *holdUpLog) logEnds(ctx context.Context) {
 		}
 		fails[f.Topic] = true
 	}
+	l.absent = map[string]bool{}
 	hasRecovered := func(topic string, _ error) bool {
 		o := l.observations.named(topic)
-		return !fails[topic] && (o == nil || view(o, condition.View.IsPastHoldUp))
+		if o == nil {
+			l.absent[topic] = true
+			return !fails[topic] && wasAbsent[topic]
+		}
+		return !fails[topic] && view(o, condition.View.IsPastHoldUp)
 	}
 
 	for key, held := range l.warned {
