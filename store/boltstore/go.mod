@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270103155712-29d601482234
+	github.com/clusterlink-go/clusterlink v0.0.0-20270104033443-7250887f5024
 	go.etcd.io/bbolt v1.5.0
 )
 
