@@ -125,8 +125,8 @@ func TestAFewDeepPartitionsOfABacklogRaiseNoAlarm(t *testing.T) {
 	})
 }
 
-// LIMITS.md has these figures. A modest partition gets more records than an equal part of the line carries, so only the
-// end of the backlog limits its wait.
+// A modest partition gets more records than an equal part of the line carries, so only the end of the backlog limits its
+// wait.
 //
 // After the pause, the sizes of the records are unknown, so their number decides the order. The old partitions then lack
 // 18 to 20 records. A quiet one that lacks as many waits until each of them has had its first read. It gets more records

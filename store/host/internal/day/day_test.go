@@ -236,7 +236,7 @@ func TestOffsetsOfABusyTopicStayFresh(t *testing.T) {
 	}
 }
 
-// The figures of this test and the next are limits in LIMITS.md.
+// This test and the next show cases of "Keeping up" in LIMITS.md.
 func TestABacklogThatFillsTheDisk(t *testing.T) {
 	testsize.NeedsFull(t)
 	for name, c := range map[string]struct {

@@ -110,7 +110,7 @@ func TestRecordsArriveWithinTwiceTheFloor(t *testing.T) {
 	}
 }
 
-// The figures are limits in LIMITS.md.
+// LIMITS.md gives advice for this case.
 func TestABusyTopicOfManyPartitionsSharesItsSyncs(t *testing.T) {
 	for i, c := range []struct {
 		megabytes int

@@ -59,7 +59,7 @@ func (d *day) wantCatchUp(limit, age time.Duration, all ...topics) {
 	d.t.Logf("the link has caught up after %v of at most %v", time.Since(began), limit.Round(sec))
 }
 
-// The source's log reads in parallel, but slowly. The figures are limits in LIMITS.md.
+// The source's log reads in parallel, but slowly.
 func TestALinkThatKeptUpCatchesUp(t *testing.T) {
 	for i, c := range []struct {
 		megabytes          int
