@@ -24,10 +24,12 @@
 //   - Other requests: [AlterConfigsRequest], [CreateMirrorRequest] and [AlterMirrorsRequest] are read and
 //     written in the same way. Each [Finding] has a [Pointer] and an offset.
 //   - A [Secret] is never printed.
-//   - Each row of a table has a [Source], the evidence for it, and a [Confidence]. fsm/SOURCES.md lists the
-//     documents that a source cites.
+//   - Each row of a table has a [Source], the evidence for it, and a [Confidence]. [The list of sources] has
+//     the documents that a source cites.
 //
 // The package has no rules (see package validate) and no state machines (see package
 // fsm), and does no input or output: the same arguments give the same result. Unless a
 // type says otherwise, everything here is safe for concurrent use.
+//
+// [The list of sources]: https://github.com/clusterlink-go/clusterlink/blob/main/fsm/SOURCES.md
 package link

@@ -21,7 +21,10 @@
 // [store.Cluster.Done] instead of this package.
 //
 // Limits and timings are described with [Options], [Host.Run] and [Tasks]. Package store/host/hosttest checks a log and
-// its tasks, and package store/servertest the API of a whole server. In the repository, internal/docs/SERVER.md builds
-// a server step by step, internal/docs/KAFKA.md adds Apache Kafka as a source, and internal/docs/PLANE.md is for the
-// authors of a data plane.
+// its tasks, and package store/servertest the API of a whole server. The manual shows
+// [how to build a server], [how to copy from Apache Kafka], and [how to write a data plane].
+//
+// [how to build a server]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/SERVER.md
+// [how to copy from Apache Kafka]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/KAFKA.md
+// [how to write a data plane]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/PLANE.md
 package host
