@@ -6,6 +6,21 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
+// The arguments are the names and values of the configs. The cluster ids are fields of the request.
+func ExampleNewCreateRequest() {
+	req := link.NewCreateRequest(
+		"link.mode", "BIDIRECTIONAL",
+		"bootstrap.servers", "east.example.com:9092",
+	)
+	req.RemoteClusterID = "east"
+
+	fmt.Println(req.Mode())
+	fmt.Printf("%s\n", req.AppendJSON(nil)) // the body of "create a cluster link"
+	// Output:
+	// BIDIRECTIONAL
+	// {"remote_cluster_id":"east","configs":[{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"east.example.com:9092"}]}
+}
+
 func ExampleDecodeCreateRequest() {
 	req := link.DecodeCreateRequest([]byte(`{
 		"source_cluster_id": "east",
