@@ -15,7 +15,7 @@ import (
 
 // Admin is a [System] whose consumer groups, topic configs and ACLs can be changed and read, so that the work of
 // tasks is compared too. Its Reset also removes these, and it appends produced records to partition 0. A change is
-// made only if the model accepts it, so every error ends the test.
+// made only if the model accepts it, so every error ends the test: these methods can't skip.
 //
 // A method with a wrong signature switches these comparisons off, which [Run] only logs. So let the compiler check it:
 //

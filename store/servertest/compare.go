@@ -11,7 +11,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/trace"
 )
 
 // ignored are members of answers that may differ: addresses, times, texts of messages, and
@@ -104,7 +103,7 @@ func (c *comparison) replies(call *store.Call, want, got *store.Reply) *mismatch
 	_ = json.Unmarshal(want.Body, &w) // an empty body is nil
 	err := json.Unmarshal(got.Body, &g)
 	refused, status := want.Status >= 300, got.Status
-	if op := call.Operation; op == trace.OpCreateTopic || op == trace.OpDeleteTopic || op == trace.OpProduce { // only success or failure is compared
+	if isAboutTopic(call) { // only success or failure is compared
 		if refused != (max(status, embedded(g)) >= 300) {
 			return place{}.differs("status %d, but the call should have been %s%s", status, map[bool]string{true: "rejected", false: "accepted"}[refused], said(got))
 		}

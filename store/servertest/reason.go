@@ -84,6 +84,8 @@ func (m *model) reason(call *store.Call, want *store.Reply, diff *mismatch, caus
 // noEffect returns why a call has changed nothing, or "" if it may have.
 func noEffect(call *store.Call, reply *store.Reply) string {
 	switch {
+	case isSkip(reply):
+		return "a skipped call changes nothing, and the system has skipped the call before"
 	case reply.Err != nil:
 		return "a rejected call changes nothing, and the call before was rejected: " + refusalReason(reply.Err)
 	case isDryRun(call):
