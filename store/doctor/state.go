@@ -16,7 +16,7 @@ type State struct {
 
 // States lists the links of a listing, in its order, then the links that only mirror
 // topics name, and then the cluster mirrors of Apache Kafka with their partitions. It skips the
-// remnants of deleted links, which have no name.
+// entries with the state UNMANAGED_SOURCE, which have no name.
 func States(l *listing.Listing) []State {
 	l = newest(l)
 	var list []State

@@ -1,0 +1,37 @@
+package doctor
+
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+// cureInbound is the hint for an INBOUND half that is UNAVAILABLE. It has no address and no login that could be wrong.
+const cureInbound = "Check the half on the other cluster, because this half is INBOUND: the other half must exist, have the same " +
+	"cluster_link_id, and be able to connect. If it is missing, create it. If it has another id, promote its mirror topics, " +
+	"delete it and create it again; those topics must then be copied from the start."
+
+// inboundLinks returns whether the listed configs of each link show an INBOUND half. Lists without a link's name can
+// belong to different links, so they all must show that.
+func (x *examiner) inboundLinks() map[string]bool {
+	inbound := map[string]bool{}
+	for _, configs := range x.configLists() {
+		mode := configs.values["connection.mode"]
+		if mode == nil {
+			continue
+		}
+
+		before, seen := inbound[configs.link]
+		inbound[configs.link] = (before || !seen) && strings.EqualFold(*mode, string(link.ConnectionInbound))
+	}
+	return inbound
+}
+
+// cureUnavailable returns the hint for a link that is UNAVAILABLE. usual is the advice for a half that is not known to
+// be INBOUND.
+func (x *examiner) cureUnavailable(linkName, usual string) string {
+	if x.inbound[linkName] {
+		return cureInbound + x.nextPlan(linkName)
+	}
+	return usual + x.nextPlan(linkName)
+}

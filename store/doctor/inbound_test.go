@@ -1,0 +1,65 @@
+package doctor_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestHintForAnInboundHalf(t *testing.T) {
+	const (
+		unavailable = `[{"link_name":"dr","state":"UNAVAILABLE"}]`
+		twoLinks    = `[{"link_name":"dr","state":"UNAVAILABLE"},{"link_name":"other","state":"ACTIVE"}]`
+		timeout     = `[{"link_name":"dr","state":"UNAVAILABLE","error":"TIMEOUT_ERROR"}]`
+		onlyMirrors = `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"SOURCE_UNAVAILABLE"}]`
+	)
+	named := func(linkName, mode string) string {
+		return `{"kind":"KafkaLinkConfigDataList","data":[{"kind":"KafkaLinkConfigData","link_name":"` + linkName +
+			`","name":"connection.mode","value":"` + mode + `"}]}`
+	}
+	unnamed := func(mode string) string {
+		return `[{"config_name":"connection.mode","config_value":"` + mode + `"}]`
+	}
+
+	for _, tc := range []struct {
+		name      string
+		documents []string
+		isInbound bool
+	}{
+		{"INBOUND", []string{unavailable, named("dr", "INBOUND")}, true},
+		{"with an error", []string{timeout, named("dr", "INBOUND")}, true},
+		{"only the mirror topics show the outage", []string{onlyMirrors, named("dr", "INBOUND")}, true},
+		{"configs without a name, and one link", []string{unavailable, unnamed("INBOUND")}, true},
+		{"OUTBOUND", []string{unavailable, named("dr", "OUTBOUND")}, false},
+		{"no configs", []string{unavailable}, false},
+		{"another link is INBOUND", []string{twoLinks, named("other", "INBOUND")}, false},
+		{"configs without a name, and two links", []string{twoLinks, unnamed("INBOUND")}, false},
+		{"configs without a name that disagree", []string{unavailable, unnamed("OUTBOUND"), unnamed("INBOUND")}, false},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			findings := examine(t, tc.documents...)
+			if len(findings) != 1 {
+				t.Fatalf("findings %q, want one", findings)
+			}
+
+			got := findings[0]
+			if strings.Contains(got, "the other half must exist, have the same cluster_link_id, and be able to connect") != tc.isInbound {
+				t.Errorf("got %q; want the hint for an INBOUND half: %t", got, tc.isInbound)
+			}
+			if tc.isInbound && strings.Contains(got, "bootstrap.servers") {
+				t.Errorf("%q names an address, which an INBOUND half does not have", got)
+			}
+			if !strings.Contains(got, "--goal writable") {
+				t.Errorf("%q offers no failover", got)
+			}
+		})
+	}
+}
+
+func TestBothCausesOfUnmanagedSource(t *testing.T) {
+	findings := examine(t, `[{"link_name":"","cluster_link_id":"x","link_state":"UNMANAGED_SOURCE"}]`)
+	for _, want := range []string{"a deleted source-initiated link", "exists only on the other cluster", "| Create its half on this cluster"} {
+		if len(findings) != 1 || !strings.Contains(findings[0], want) {
+			t.Errorf("findings %q, want one with %q", findings, want)
+		}
+	}
+}
