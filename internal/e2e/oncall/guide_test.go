@@ -93,6 +93,41 @@ func TestOutageDuringAFailback(t *testing.T) {
 	}
 }
 
+// West's half is INBOUND, so it can't come back alone, and the failback needs a promotion.
+func TestFailbackWithoutTheInboundHalf(t *testing.T) {
+	p, g := start(t, west, east), readBlocks(t)
+	createHalves := func() {
+		p.request("POST", west, "/links?link_name=dr", `{"remote_cluster_id":"lkc-east","configs":[`+
+			`{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"connection.mode","value":"INBOUND"}]}`)
+		p.request("POST", east, "/links?link_name=dr", `{"remote_cluster_id":"lkc-west","configs":[`+
+			`{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"lkc-west.example.com:9092"}]}`)
+	}
+	createHalves()
+	p.topic("orders", "dr", east, west, 100)
+	p.topic("users", "dr", east, west, 100)
+	p.control("settle")
+	p.must(g.failover + g.count + g.restore + "confluent kafka mirror reverse-and-start orders --link dr --cluster lkc-east")
+	p.control("cut", "from", east, "to", west)
+	if _, stderr, code := p.curl(inlineCommand(t, "curl -fsS -u key:secret -X DELETE")); code != 0 {
+		t.Fatalf("exit code %d, %s", code, stderr)
+	}
+	p.produce(west, "orders", 5)
+
+	p.control("heal", "from", east, "to", west)
+	p.control("step", "n", "6")
+	p.must(inlineCommand(t, "for verb in pause resume"))
+	p.must(inlineCommand(t, "confluent kafka mirror promote"))
+	p.control("settle")
+	p.is(east, "dr", "orders", link.MirrorStopped, 105)
+	p.produce(east, "orders", 5)
+
+	p.request("DELETE", east, "/links/dr", "")
+	createHalves()
+	p.must(strings.ReplaceAll(readRehearsal(t).cure, east, west))
+	p.control("settle")
+	p.is(west, "dr", "orders", link.MirrorActive, 110)
+}
+
 // West fails before the restore has cut anything.
 func TestOutageOfWestDuringARestore(t *testing.T) {
 	p, g := withKafkaLogs(t), readBlocks(t)
