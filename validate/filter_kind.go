@@ -15,6 +15,8 @@ type filterKind struct {
 	fields []field
 	// rules means that entries include and exclude names.
 	rules bool
+	// outline names the members of an entry, for hints.
+	outline string
 }
 
 // field is a member of a filter's entry.
@@ -31,6 +33,8 @@ type field struct {
 	array bool
 }
 
+const aclOutline = "resourceFilter (resourceType, patternType, name) and accessFilter (operation, permissionType, principal, host)"
+
 var (
 	patternTypes = []string{"LITERAL", "PREFIXED"}
 	filterTypes  = []string{"INCLUDE", "EXCLUDE"}
@@ -41,10 +45,12 @@ var (
 		{name: "filterType", required: true, values: filterTypes},
 	}
 
-	topicFilterKind = filterKind{member: "topicFilters", fields: nameFields, rules: true}
-	groupFilterKind = filterKind{member: "groupFilters", rules: true, fields: append(nameFields[:3:3],
-		field{name: "topicTypes", values: []string{"LOCAL_MIRROR", "REMOTE_MIRROR"}, array: true})}
-	aclFilterKind = filterKind{member: "aclFilters", fields: []field{
+	topicFilterKind = filterKind{member: "topicFilters", fields: nameFields, rules: true, outline: "name, patternType and filterType"}
+	groupFilterKind = filterKind{
+		member: "groupFilters", rules: true, outline: "name, patternType, filterType and, on a bidirectional link, topicTypes",
+		fields: append(nameFields[:3:3], field{name: "topicTypes", values: []string{"LOCAL_MIRROR", "REMOTE_MIRROR"}, array: true}),
+	}
+	aclFilterKind = filterKind{member: "aclFilters", outline: aclOutline, fields: []field{
 		{name: "resourceFilter", required: true, inner: []field{
 			{name: "resourceType", required: true, fold: true, values: []string{"ANY", "CLUSTER", "TOPIC", "GROUP", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"}},
 			{name: "patternType", required: true, fold: true, values: []string{"LITERAL", "PREFIXED", "ANY", "MATCH"}},

@@ -35,7 +35,7 @@ var (
 		Code: "topic-types-one-way", Severity: SeverityWarning, Confidence: link.Inferred, Source: "LAB14",
 		Title:   "The group filters of a one-way link use topicTypes.",
 		Why:     "It has an effect only on bidirectional links.",
-		Cure:    "Remove topicTypes.",
+		Cure:    "Remove topicTypes. The filter then selects more if an INCLUDE has only REMOTE_MIRROR.",
 		Example: exampleWith("consumer.offset.sync.enable=true", `consumer.offset.group.filters={"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE","topicTypes":["LOCAL_MIRROR"]}]}`),
 	}
 )
@@ -60,7 +60,8 @@ func checkSyncs(r *report, h *half) {
 		}
 	}
 	if h.directional && h.mode != link.ModeBidirectional && h.mode != "" && h.keys[kGroupFilters].given {
-		r.add(ruleTopicTypes, h.valueOf(kGroupFilters), "topicTypes in consumer.offset.group.filters has an effect only on BIDIRECTIONAL links, but link.mode is "+string(h.mode))
+		r.add(ruleTopicTypes, h.valueOf(kGroupFilters), "topicTypes in consumer.offset.group.filters has an effect only on BIDIRECTIONAL links, but link.mode is "+string(h.mode),
+			topicTypesHint(h.groups))
 	}
 	if h.keys[kACLSync].isTrue && h.keys[kPrefix].set {
 		r.add(ruleACLWithPrefix, h.valueOf(kACLSync), "acl.sync.enable=true can't be combined with cluster.link.prefix")

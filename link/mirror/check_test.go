@@ -22,7 +22,7 @@ func TestPlaceAndCure(t *testing.T) {
 		{[]string{"topics.include", "a.*", "topics.exclude", ".*"}, codeNothing, "/configs/1/value", "Narrow topics.exclude."},
 		{[]string{"topics.include", "__x"}, codeNothing, "/configs/0/value", "Narrow topics.exclude."},
 		{[]string{"groups.include", ""}, codeBlank, "/configs/0/value", "Remove groups.include, and set groups.exclude=.* to copy no offsets."},
-		{[]string{"acls.exclude", ".*"}, codeBlank, "/configs/0/value", "Remove acls.exclude, and list the ACLs that both clusters should have in acls.include."},
+		{[]string{"acls.exclude", ".*"}, codeBlank, "/configs/0/value", "Remove acls.exclude, and list the ACLs that both clusters should have in acls.include. The mirror then selects more: all of those."},
 		{
 			[]string{"groups.include", "a{1,3}|b{2}"},
 			codeNothing, "/configs/0/value",

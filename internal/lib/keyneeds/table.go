@@ -5,7 +5,8 @@ var table = map[string][]Need{
 	"remote.link.connection.mode": {{Key: "link.mode", Value: "BIDIRECTIONAL"}},
 
 	"acl.sync.enable": {filters("acl.filters", "the sync task fails",
-		`{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`)},
+		`{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`+
+			" for all ACLs. The sync deletes the selected ACLs that the source lacks")},
 	"acl.filters": {syncOfFilters("acl.sync.enable")},
 	"acl.sync.ms": {{Key: "acl.sync.enable", Value: "true"}},
 
@@ -43,7 +44,7 @@ var table = map[string][]Need{
 // connectsLocally is the need of a config for the connection to the local cluster.
 var connectsLocally = Need{Key: "link.mode", Example: "SOURCE"}
 
-// filters is the need of a sync. everything is a value that selects all.
+// filters is the need of a sync. everything ends the hint, and begins with a value that selects all.
 func filters(key, without, everything string) Need {
 	return Need{Key: key, Missing: Problem{Code: "sync-without-filter", Effect: without, Hint: "Add " + key + ", such as " + everything + "."}}
 }
