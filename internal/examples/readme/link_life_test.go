@@ -283,6 +283,21 @@ func TestDeletionLosesNoRecord(t *testing.T) {
 	}
 }
 
+// Otherwise a new source topic would get a mirror topic, which keeps the link in use.
+func TestDeletionAfterTheCreationOfMirrorTopicsIsTurnedOff(t *testing.T) {
+	forShapes(t, shapes, func(_ *testing.T, w *linked) {
+		w.SetLinkConfig("west", "dr", "auto.create.mirror.topics.filters", `{"topicFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}`)
+		w.SetLinkConfig("west", "dr", "auto.create.mirror.topics.enable", "true")
+		w.Settle()
+
+		w.SetLinkConfig("west", "dr", "auto.create.mirror.topics.enable", "false")
+		w.stop(link.Promote, w.flows...)
+		w.CreateTopic("east", "new", 1)
+		w.Advance(time.Hour)
+		w.deleteHalves("east", "west")
+	})
+}
+
 func TestShortcutsOfTheDeletionLoseRecords(t *testing.T) {
 	for name, shortcut := range map[string]func(*linked){
 		"a failover":        func(w *linked) { w.stop(link.Failover, orders) },
