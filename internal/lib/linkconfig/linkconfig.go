@@ -1,4 +1,5 @@
-// Package linkconfig says how the stored configs of a link are shown and changed. Packages validate and store share it.
+// Package linkconfig says how the stored configs of a link are read, shown and changed. Packages validate, fsm and store
+// share it.
 //
 // All functions are pure.
 package linkconfig
