@@ -1,0 +1,194 @@
+package validate
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/link"
+)
+
+var ruleNotFollowed = &Rule{
+	Code: "value-not-followed", Severity: SeverityWarning, Confidence: link.Inferred, Source: "APACHE ConfigTransformer.java",
+	Title:   "A server on this library can't follow the value.",
+	Why:     "Such a server replaces no placeholder or reference, so a sync can stay off or fail. The rule does not concern Confluent's brokers.",
+	Cure:    "Set the value itself, in place of the placeholder or reference.",
+	Example: exampleWith("literal=true", "cluster.link.paused=${file:/etc/link:paused}"),
+}
+
+// switchesOffByDefault are the switches that a server on this library reads, besides [linkconfig.ClampOffsets].
+var switchesOffByDefault = []keyID{kPaused, kACLSync, kAutoCreate, kOffsetSync, kGroupPrefix}
+
+// checkFollowed reports the values of a literal request that the other rules accept, but that a server on this library
+// reads differently or not at all. Call it when r has only the problems of single entries.
+func checkFollowed(r *report, configs []link.Config) {
+	var seen [maxSpecs]bool
+	for i := range slices.Backward(configs) { // the last entry of a key counts
+		e := &configs[i]
+		s := specOf[e.Name]
+		if s == nil || seen[s.number] {
+			continue
+		}
+		seen[s.number] = true
+		if e.Null {
+			continue
+		}
+
+		stored := linkconfig.Values(configs[i : i+1]).Text(e.Name)
+		if o := obstacleIn(s, stored); o != nil && !o.isCovered(r.problems, e.ValuePointer()) {
+			r.add(ruleNotFollowed, valueOf(e), "a server on this library can't follow "+e.Name+": "+o.why, o.hint)
+		}
+	}
+}
+
+// obstacle is the reason why a server on this library can't follow a value.
+type obstacle struct {
+	why, hint string
+	// isInEntry means that it is in one entry of filters, where no other rule finds it.
+	isInEntry bool
+}
+
+// isCovered reports whether the value is rejected anyway, or has a warning that is probably about the same mistake.
+func (o *obstacle) isCovered(problems Problems, value link.Pointer) bool {
+	return slices.ContainsFunc(problems, func(p Problem) bool {
+		return p.Pointer == value && (p.Severity == SeverityError || p.Severity == SeverityWarning && !o.isInEntry)
+	})
+}
+
+// obstacleIn returns the first obstacle in a value as [linkconfig.Values] has it, or nil.
+func obstacleIn(s *spec, v string) *obstacle {
+	switch {
+	case s.id == kACLFilters:
+		return obstacleInACLFilters(v)
+	case s.grammar == filterJSON:
+		return obstacleInNameFilters(s, v)
+	case s.key.Name == linkconfig.ClampOffsets:
+		return obstacleInText(v, "it counts as true", "Set it to true or false.")
+	case slices.Contains(switchesOffByDefault, s.id):
+		return obstacleInText(v, "it counts as false", "Set it to true or false.")
+	case s.grammar == startOffset:
+		return obstacleInText(v, "new mirror topics copy nothing", ruleStartOffset.Cure)
+	case s.grammar == topicConfigList && v == "":
+		return &obstacle{
+			why:  "it is empty, so the default list is copied, which has the retention",
+			hint: "Name the configs to copy, such as cleanup.policy. If you want the default list, remove the config.",
+		}
+	case s.grammar == topicConfigList:
+		return obstacleInText(v, "a config that it is meant to name is not copied", "Name the configs themselves, with commas between them.")
+	case s.grammar == integer: // a reference is no mistake here, because a transport may replace it
+		return obstacleAtEnds(v, "the default applies")
+	}
+	return nil
+}
+
+// obstacleInText finds a placeholder or a control character. hint says what to set in place of a placeholder.
+func obstacleInText(v, effect, hint string) *obstacle {
+	if hasPlaceholder(v, true) {
+		return &obstacle{why: "its placeholder or reference is not replaced, so " + effect, hint: hint}
+	}
+	return obstacleAtEnds(v, effect)
+}
+
+// obstacleAtEnds finds a control character at an end of a value. Kafka removes it, and [linkconfig.Values] does not.
+func obstacleAtEnds(v, effect string) *obstacle {
+	if text.Trim(v) == v {
+		return nil
+	}
+	return &obstacle{
+		why:  fmt.Sprintf("it begins or ends with the control character %U, so %s", min(v[0], v[len(v)-1]), effect),
+		hint: "Remove the control character.",
+	}
+}
+
+// obstacleInNameFilters gives filters of topics or groups to the parser of their task, and explains its verdict.
+func obstacleInNameFilters(s *spec, v string) *obstacle {
+	if _, err := ParseLocalFilterSet(s.key.Name, v); err == nil {
+		return nil
+	}
+
+	isGroups := s.id == kGroupFilters
+	for i, entry := range entriesOf(kindOf(s.id), v) {
+		name := entry.member("name").text
+		if !hasPlaceholder(name, true) || isGroups && isDollarName(name) {
+			continue
+		}
+
+		hint := "Replace the placeholder with the real name."
+		if isGroups || link.PlainName(name) { // no topic has other signs
+			verb := "selects"
+			if text.EqualFold(entry.member("filterType").text, "EXCLUDE") {
+				verb = "excludes"
+			}
+			hint += " If this is the real name, shorten it until it has no placeholder and use patternType PREFIXED; the filter then " +
+				verb + " more: all names that begin like that."
+		}
+		return &obstacle{why: fmt.Sprintf("entry %d is %s, which has a placeholder, so the task fails", i+1, show(name)), hint: hint, isInEntry: true}
+	}
+	return obstacleInRejectedFilters(v)
+}
+
+// obstacleInACLFilters gives acl.filters to the parser of its task, which takes a placeholder for a name.
+func obstacleInACLFilters(v string) *obstacle {
+	for i, entry := range entriesOf(&aclFilterKind, v) {
+		if o := obstacleInACLEntry(entry, i+1); o != nil {
+			return o
+		}
+	}
+
+	filters, err := ParseACLFilters(v)
+	if err != nil {
+		return obstacleInRejectedFilters(v)
+	}
+	for i, f := range filters {
+		if slices.ContainsFunc([]string{f.ResourceType, f.PatternType, f.Operation, f.Permission}, aclPlaceholder.MatchString) {
+			return &obstacle{why: fmt.Sprintf("entry %d has a reference that is not replaced, so it selects no ACL", i+1), hint: ruleNotFollowed.Cure}
+		}
+	}
+	return nil
+}
+
+// aclPlaceholder matches ${…}, {{…}} and <…>. Real principals have the signs of other placeholders.
+var aclPlaceholder = regexp.MustCompile(`(?s)\$\{.+\}|\{\{.+\}\}|<.+>`)
+
+func obstacleInACLEntry(entry node, number int) *obstacle {
+	resource, access := entry.member("resourceFilter"), entry.member("accessFilter")
+	for _, criterion := range []string{resource.criterion("name"), access.criterion("principal"), access.criterion("host")} {
+		if aclPlaceholder.MatchString(criterion) {
+			return &obstacle{
+				why:       fmt.Sprintf("entry %d has %s, whose placeholder is not replaced, so the entry misses its ACLs", number, show(criterion)),
+				hint:      "Replace the placeholder with the real name, principal or host.",
+				isInEntry: true,
+			}
+		}
+	}
+
+	if ids := entry.member("clusterLinkIds"); ids.kind == '[' && len(ids.inner) > 0 {
+		return &obstacle{
+			why: fmt.Sprintf("entry %d has clusterLinkIds, but an ACL does not show its link, so the task fails", number),
+			hint: "Remove clusterLinkIds, and narrow the entry by name or principal. " +
+				"Without it the filter selects more, and ACL sync also deletes the selected ACLs that the source lacks.",
+			isInEntry: true,
+		}
+	}
+	return nil
+}
+
+// obstacleInRejectedFilters explains any other error of a task's parser.
+func obstacleInRejectedFilters(v string) *obstacle {
+	if providerReference.MatchString(v) {
+		return &obstacle{why: "its reference is not replaced, so the task fails", hint: ruleNotFollowed.Cure}
+	}
+	// Another rule covers this, unless the value has more problems than are listed.
+	return &obstacle{why: "an entry can't be read, so the task fails", hint: "Correct the other problems of this value, and check it again."}
+}
+
+// entriesOf returns the entries of filters, none if the value is no JSON object.
+func entriesOf(kind *filterKind, v string) []node {
+	object, err := readObject(text.Trim(v))
+	if err != nil {
+		return nil
+	}
+	return object.member(kind.member).inner
+}
