@@ -203,6 +203,10 @@ func (w *World) round(ctx context.Context, d time.Duration, byClock bool) ([]Act
 // Settle makes steps until nothing changes any more, nothing waits for a deadline, and no temporary
 // fault had an effect. It returns the actions, and an error if the state still changes after 200
 // steps.
+//
+// Nothing must change for the longest period of a task, and a step is one minute. So long periods are slow: a
+// consumer.offset.sync.ms of 24 days costs about 35 000 steps, and seconds of CPU. For such a link, as package linktest
+// draws them, use [World.Until] or a fixed number of steps.
 func (w *World) Settle(ctx context.Context) ([]Action, error) {
 	var done []Action
 	var quiet time.Duration
