@@ -87,3 +87,35 @@ func TestDialerGetsSecrets(t *testing.T) {
 		t.Errorf("the dialer changed the link: %+v, %v", l, err)
 	}
 }
+
+// A transport learns of a new password from the link that it is given, and not from GetLink.
+func TestOnlyTheDialerSeesANewPassword(t *testing.T) {
+	w := newWorld(t, nil)
+	var dialed string
+	c, err := store.New("x", newBackend(), &store.Options{Dialer: dialFunc(func(l store.Link) (store.Peer, error) {
+		dialed = l.Value("sasl.jaas.config")
+		return w.b, nil
+	})})
+	w.must(err)
+	login := func(password string) string {
+		return `org.apache.kafka.common.security.plain.PlainLoginModule required username="u" password="` + password + `";`
+	}
+	_, err = c.CreateLink(t.Context(), "L", fromB("security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login("old")), nil)
+	w.must(err)
+
+	change := &link.AlterConfigsRequest{Changes: []link.ConfigChange{link.SetConfig("sasl.jaas.config", login("new"))}}
+	_, err = c.AlterLinkConfigs(t.Context(), "L", change, nil)
+	w.must(err)
+	l, err := c.GetLink(t.Context(), "L")
+	w.must(err)
+	if shown := l.Value("sasl.jaas.config"); shown != "" {
+		t.Errorf("GetLink shows the login %q", shown)
+	}
+
+	if _, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "missing"}, nil); err == nil {
+		t.Fatal("a missing topic is mirrored")
+	}
+	if dialed != login("new") {
+		t.Errorf("the dialer got the login %q, want the new one", dialed)
+	}
+}
