@@ -86,8 +86,9 @@ type filterRule struct {
 	// literal "*" stands for every name.
 	Name              string
 	Prefixed, Exclude bool
-	// Remote means that the entry applies only to mirror topics of the other half.
-	Remote bool
+	// HasTopicTypes means that the entry lists kinds of mirror topics, and Remote that it applies only to those of the
+	// other half.
+	HasTopicTypes, Remote bool
 }
 
 // node is a JSON value, with its name if it is a member of an object.
