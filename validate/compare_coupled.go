@@ -80,7 +80,7 @@ func (c *configComparison) withholdDependents() bool {
 	for sync, filters := range filtersOfSync {
 		value, _ := c.existingValue(sync)
 		stops := slices.ContainsFunc(c.Changes(), func(change link.ConfigChange) bool { return change.Name == sync && stopsSync(change) })
-		c.keepsRunning[filters] = text.EqualFold(value, "true") && !stops
+		c.keepsRunning[filters] = mayBeTrue(value) && !stops
 	}
 	waits := func(dependsOn func(link.ConfigChange, string) bool) func(link.ConfigChange) bool {
 		return func(change link.ConfigChange) bool {
@@ -152,7 +152,7 @@ func (c *configComparison) dependsOn(change link.ConfigChange, cause string) boo
 		return filtersOfSync[cause] == change.Name
 	}
 	needs := syncNeeds[change.Name]
-	if prefixesGroups, _ := c.existingValue(groupPrefixKey); text.EqualFold(prefixesGroups, "true") && slices.Contains(needs, groupPrefixKey) {
+	if prefixesGroups, _ := c.existingValue(groupPrefixKey); mayBeTrue(prefixesGroups) && slices.Contains(needs, groupPrefixKey) {
 		needs = slices.Concat(needs, syncNeeds[groupPrefixKey])
 	}
 	return !stopsSync(change) && slices.Contains(needs, cause)
@@ -191,9 +191,15 @@ func (c *configComparison) wantedMode(id keyID) string {
 	return c.Fixed[i].Value.Reveal()
 }
 
+// mayBeTrue reports whether a boolean config is true, or may be: only the brokers resolve a reference to a provider.
+func mayBeTrue(value string) bool {
+	return text.EqualFold(value, "true") || providerReference.MatchString(value)
+}
+
+// stopsSync reports whether a change certainly switches a sync off.
 func stopsSync(change link.ConfigChange) bool {
 	_, isSync := filtersOfSync[change.Name]
-	return isSync && !text.EqualFold(change.Value.Reveal(), "true")
+	return isSync && !mayBeTrue(change.Value.Reveal())
 }
 
 // addCompanions notes what must be sent with the changes, although it may not differ.
@@ -219,12 +225,9 @@ func (c *configComparison) addCompanions() {
 	}
 
 	for _, change := range changes {
-		if !stopsSync(change) {
-			continue
-		}
-		filters := filtersOfSync[change.Name]
-		value, readable := c.existingValue(filters)
-		if readable && value != "" && !slices.Contains(namesOf(changes), filters) {
+		filters, isSync := filtersOfSync[change.Name]
+		mayStop := isSync && !text.EqualFold(change.Value.Reveal(), "true")
+		if value, _ := c.existingValue(filters); mayStop && value != "" && !slices.Contains(namesOf(changes), filters) {
 			c.companions = append(c.companions, link.SetConfig(filters, value))
 		}
 	}
