@@ -24,7 +24,7 @@ func TestParseACLFilters(t *testing.T) {
 		t.Errorf("the empty value gives %v, %v", got, err)
 	}
 	for _, value := range []string{
-		"{", "[]", `{"aclFilters":{}}`, `{"topicFilters":[]}`, "${FILTERS}",
+		"{", "[]", "{}", `{"aclFilters":[],"aclFilters":[]}`, `{"aclFilters":{}}`, `{"topicFilters":[]}`, "${FILTERS}",
 		`{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"}}]}`,
 		`{"aclFilters":[{"resourceFilter":{"resourceType":"TOPICS","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`,
 	} {
@@ -111,6 +111,9 @@ func TestACLFilterSelects(t *testing.T) {
 		{"another name", func(f *ACLFilter) { f.Name = "orders-eu" }, false},
 		{"another principal", func(f *ACLFilter) { f.Principal = "User:ann" }, false},
 		{"another operation", func(f *ACLFilter) { f.Operation = "WRITE" }, false},
+		{"another host", func(f *ACLFilter) { f.Host = "192.0.2.1" }, false},
+		{"another resource type", func(f *ACLFilter) { f.ResourceType = "GROUP" }, false},
+		{"another permission", func(f *ACLFilter) { f.Permission = "DENY" }, false},
 		{"another pattern type", func(f *ACLFilter) { f.PatternType = "LITERAL" }, false},
 		{"what applies to a topic", func(f *ACLFilter) { f.PatternType, f.Name = "MATCH", "orders-eu" }, true},
 		{"what applies to another topic", func(f *ACLFilter) { f.PatternType, f.Name = "MATCH", "order" }, false},
@@ -120,6 +123,26 @@ func TestACLFilterSelects(t *testing.T) {
 		if tt.change(&f); f.Selects(a) != tt.want {
 			t.Errorf("%s: %t", tt.name, !tt.want)
 		}
+	}
+}
+
+func TestMatchSelectsTheACLsThatApplyToAResource(t *testing.T) {
+	filter := ACLFilter{ResourceType: "ANY", PatternType: "MATCH", Name: "orders", Operation: "ANY", Permission: "ANY"}
+	for _, c := range []struct {
+		patternType, name string
+		want              bool
+	}{
+		{"LITERAL", "orders", true},
+		{"LITERAL", "*", true},
+		{"LITERAL", "ord", false},
+		{"PREFIXED", "ord", true},
+		{"PREFIXED", "*", false},
+	} {
+		t.Run(c.patternType+" "+c.name, func(t *testing.T) {
+			if got := filter.Selects(ACL{ResourceType: "TOPIC", PatternType: c.patternType, Name: c.name}); got != c.want {
+				t.Errorf("the ACL is selected: %t, want %t", got, c.want)
+			}
+		})
 	}
 }
 

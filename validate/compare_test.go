@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -49,6 +50,7 @@ func listsOf(d *validate.Difference) []string {
 
 const (
 	groupFiltersKey = "consumer.offset.group.filters"
+	jitterKey       = "sasl.login.refresh.window.jitter"
 	plainLogin      = `org.apache.kafka.common.security.plain.PlainLoginModule required username="u" password="pear-tree";`
 )
 
@@ -94,6 +96,18 @@ func TestCompare(t *testing.T) {
 	}{
 		{name: "a boolean in capitals", existing: pairs{"acl.sync.enable", "false"}, wanted: pairs{"acl.sync.enable", " FALSE "}},
 		{name: "a number with a sign", existing: pairs{"acl.sync.ms", "7000"}, wanted: pairs{"acl.sync.ms", "+07000"}},
+		{name: "a protocol in other letters", existing: pairs{"security.protocol", "SSL"}, wanted: pairs{"security.protocol", "ssl"}},
+		{name: "a fraction with a further zero", existing: pairs{jitterKey, "0.1"}, wanted: pairs{jitterKey, "0.10"}},
+		{name: "another fraction", existing: pairs{jitterKey, "0.1"}, wanted: pairs{jitterKey, "0.2"}, want: "set " + jitterKey},
+		{name: "a word for the fraction 0", existing: pairs{jitterKey, "0"}, wanted: pairs{jitterKey, "little"}, want: "invalid " + jitterKey},
+		{name: "the fraction 0 for a word", existing: pairs{jitterKey, "little"}, wanted: pairs{jitterKey, "0"}, want: "set " + jitterKey},
+		{name: "a word for the number 0", existing: pairs{"retry.backoff.ms", "0"}, wanted: pairs{"retry.backoff.ms", "soon"}, want: "invalid retry.backoff.ms"},
+		{name: "the number 0 for a word", existing: pairs{"retry.backoff.ms", "soon"}, wanted: pairs{"retry.backoff.ms", "0"}, want: "set retry.backoff.ms"},
+		{name: "filters that are the word null", wanted: pairs{groupFiltersKey, "null"}, want: "invalid " + groupFiltersKey},
+		{name: "such filters on the link", existing: pairs{groupFiltersKey, "null"}, want: "reset " + groupFiltersKey},
+		{name: "an unknown key whose value is listed", existing: pairs{"my.key", "a"}, wanted: pairs{"my.key", "a"}},
+		{name: "a secret that the service has stored", existing: pairs{"config.providers.clusterlink.param.encrypted.secret.ssl.key.password", ""}},
+		{name: "a provider of the service", existing: pairs{"config.providers.clusterlink.class", "a.Provider"}},
 		{name: "a default that is spelled out", wanted: pairs{"link.mode", "DESTINATION", "acl.sync.ms", "5000"}},
 		{name: "a default that is set", existing: pairs{"link.mode", "DESTINATION", "acl.sync.ms", "5000"}},
 		{name: "a string in other letters", existing: pairs{"client.id", "Shop"}, wanted: pairs{"client.id", "shop"}, want: "set client.id"},
@@ -398,6 +412,42 @@ func TestCompareResetsNothingThatWasNotRead(t *testing.T) {
 	}
 }
 
+// The reader of a file has found that the file has more than it could read.
+func TestCompareResetsNothingOfAFileThatWasReadInPart(t *testing.T) {
+	for name, finding := range map[string]link.Finding{
+		"the configs are in another file": {Code: codes.Elsewhere, Pointer: link.ConfigsPointer},
+		"a field is misspelt":             {Code: codes.UnknownField},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wanted := link.NewCreateRequest()
+			wanted.SetFindings([]link.Finding{finding})
+			if got := listsOf(validate.Compare(listedConfigs("acl.sync.ms", "7000"), wanted, nil)); !slices.Equal(got, []string{"unresolved acl.sync.ms"}) {
+				t.Errorf("got %q, want the config to be unresolved", got)
+			}
+		})
+	}
+}
+
+// Some tools list no source, and a cluster can have other defaults than the table of keys.
+func TestCompareResetsOnlyWhatARequestHasSet(t *testing.T) {
+	for name, c := range map[string]struct {
+		listed  link.LinkConfigData
+		isReset bool
+	}{
+		"a value without a source":     {link.LinkConfigData{Value: new("7000")}, true},
+		"a default without a source":   {link.LinkConfigData{Value: new("7000"), IsDefault: true}, false},
+		"a default without the flag":   {link.LinkConfigData{Value: new("7000"), Source: link.SourceDefault}, false},
+		"neither a value nor a source": {link.LinkConfigData{}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.listed.Name = "acl.sync.ms"
+			if d := validate.Compare([]link.LinkConfigData{c.listed}, nil, nil); (len(d.Reset) > 0) != c.isReset {
+				t.Errorf("got %q, want a reset: %t", listsOf(d), c.isReset)
+			}
+		})
+	}
+}
+
 // A listing hides the value of a secret, but shows whether it is set.
 func TestCompareTellsAbsentFromHidden(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -408,6 +458,7 @@ func TestCompareTellsAbsentFromHidden(t *testing.T) {
 		"not set, without a source": {link.LinkConfigData{IsDefault: true}, "set"},
 		"not set, without the flag": {link.LinkConfigData{Source: link.SourceDefault}, "set"},
 		"set":                       {link.LinkConfigData{Source: link.SourceDynamicClusterLink}, "hidden"},
+		"set, despite the flag":     {link.LinkConfigData{Source: link.SourceDynamicClusterLink, IsDefault: true}, "hidden"},
 		"neither is listed":         {link.LinkConfigData{}, "hidden"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -480,6 +531,8 @@ func TestCompareResetsNothingWithoutAnAddress(t *testing.T) {
 		"an empty address":           {outbound, only("bootstrap.servers", `" "`), false, refused},
 		"a null address":             {outbound, only("bootstrap.servers", `null`), false, refused},
 		"a misspelt address":         {outbound, only("bootstrap.server", `"a.example.com:9092"`), false, "hidden bootstrap.server, " + refused},
+		"an address without a value": {outbound, `{"configs":[{"name":"bootstrap.servers"}]}`, false, refused},
+		"configs is misspelt":        {outbound, `{"config":[]}`, false, "unresolved bootstrap.servers, unresolved sasl.jaas.config"},
 		"only the address":           {outbound, only("bootstrap.servers", `"a.example.com:9092"`), false, "reset sasl.jaas.config"},
 		"partial and empty":          {outbound, `{}`, true, ""},
 		"partial, with null":         {outbound, only("bootstrap.servers", `null`), true, "invalid bootstrap.servers"},

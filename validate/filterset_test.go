@@ -177,6 +177,7 @@ func TestDeadKinds(t *testing.T) {
 		{"covered include", []filterRule{incl("*"), incl("orders"), inclAll("a")}, []deadRule{{1, 0, deadCovered}, {2, 0, deadCovered}}},
 		{"covered exclude", []filterRule{incl("*"), exclAll("_"), exclAll("_c"), excl("_d")}, []deadRule{{2, 1, deadCovered}, {3, 1, deadCovered}}},
 		{"pointless", []filterRule{inclAll("a"), excl("b"), exclAll("c"), exclAll("ab")}, []deadRule{{1, -1, deadPointless}, {2, -1, deadPointless}}},
+		{"a name is no prefix", []filterRule{incl("ab"), excl("a")}, []deadRule{{1, -1, deadPointless}}},
 		{"impossible", []filterRule{incl("a"), incl("a/b"), inclAll("*"), incl("."), inclAll(strings.Repeat("a", 250))}, []deadRule{{1, -1, deadImpossible}, {2, -1, deadImpossible}, {3, -1, deadImpossible}, {4, -1, deadImpossible}}},
 		{"longest", []filterRule{inclAll(strings.Repeat("a", 249)), incl(strings.Repeat("b", 249))}, nil},
 	} {
@@ -204,6 +205,7 @@ func TestFilterSetEmpty(t *testing.T) {
 		{"taken away", topicFilter(incl("a"), exclAll("a")), "remove everything"},
 		{"taken away letter by letter", topicFilter(all...), "remove everything"},
 		{"no such topic", topicFilter(incl("a b")), "no topic"},
+		{"no such topic, beside an exclude", topicFilter(incl("a b"), excl("c")), "no topic"},
 		{"one letter short", topicFilter(all[:len(all)-1]...), ""},
 		{"a group may use others", groupFilter(all...), ""},
 		{"groups may hold blanks", groupFilter(incl("a b")), ""},
@@ -237,8 +239,15 @@ func TestWitnessIsDeep(t *testing.T) {
 func TestFilterSetNil(t *testing.T) {
 	var none *FilterSet
 	_, overlap := Overlap(none, topicFilter(incl("*")))
-	if none.Selects("a") || overlap {
+	_, overlapsReversed := Overlap(topicFilter(incl("*")), none)
+	if none.Selects("a") || overlap || overlapsReversed || none.Names() != nil {
 		t.Error("the nil set selects something")
+	}
+}
+
+func TestNoFilterSelectsTheEmptyName(t *testing.T) {
+	if groupFilter(incl("*")).Selects("") {
+		t.Error("* selects the empty name")
 	}
 }
 
