@@ -182,6 +182,20 @@ func TestMachineOfCopiedRows(t *testing.T) {
 	}
 }
 
+func TestMachineOfCopiedRowsAssumesNoSequenceNumber(t *testing.T) {
+	base := fsm.Mirror()
+	m := newMachine(t, fsm.NewTable("own", base.States(), base.Events(), base.Rows()), "ACTIVE", fsm.Hooks{})
+	for _, e := range []fsm.Event{fsm.EventFailover, fsm.EventDrained} {
+		if _, err := m.Fire(t.Context(), e, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if v, _ := m.Fire(t.Context(), fsm.EventPeerTold, 0); v.Verdict != fsm.Noop {
+		t.Errorf("a message without FreshRequest: %+v, want a no-op", v)
+	}
+}
+
 // A program names the events of its table. Never add one to this list.
 func TestOwnTableNeedsNoLaterEvent(t *testing.T) {
 	events := []fsm.Event{

@@ -47,12 +47,16 @@ func TestMachineRemembers(t *testing.T) {
 		"a second request that pauses": {fsm.Mirror(), "PENDING_MIRROR", "PAUSED", []fired{
 			{fsm.EventPeerReverse, fsm.FreshRequest | fsm.PauseVariant}, {fsm.EventPeerStopped, fsm.FreshRequest | fsm.SameAttempt},
 		}},
-		"a late abort":         {fsm.Mirror(), "REGULAR", "PENDING_MIRROR", []fired{{fsm.EventPeerReverse, fsm.FreshRequest}, {fsm.EventPeerAbort, 0}}},
-		"a pause of a link":    {fsm.Link(), "ACTIVE", "PAUSED", []fired{{fsm.EventPauseLink, 0}, {fsm.EventLinkFailed, 0}, {fsm.EventRepaired, 0}}},
-		"an outage of a link":  {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{{fsm.EventRemoteError, 0}, {fsm.EventPauseLink, 0}, {fsm.EventResumeLink, 0}}},
-		"four failed probes":   {fsm.Link(), "ACTIVE", "ACTIVE", []fired{failed, failed, failed, failed}},
-		"five failed probes":   {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{failed, failed, failed, failed, failed}},
-		"a pause that is told": {fsm.Link(), "FAILED", "ACTIVE", []fired{{fsm.EventRepaired, fsm.LinkIsPaused}, {fsm.EventResumeLink, 0}}},
+		"a pause that is repeated as a fact": {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{
+			{fsm.EventRemoteError, 0}, {fsm.EventPauseLink, 0}, {fsm.EventResumeLink, fsm.LinkIsPaused},
+		}},
+		"an outage that is told": {fsm.Link(), "PAUSED", "UNAVAILABLE", []fired{{fsm.EventPauseLink, 0}, {fsm.EventResumeLink, fsm.RemoteDown}}},
+		"a late abort":           {fsm.Mirror(), "REGULAR", "PENDING_MIRROR", []fired{{fsm.EventPeerReverse, fsm.FreshRequest}, {fsm.EventPeerAbort, 0}}},
+		"a pause of a link":      {fsm.Link(), "ACTIVE", "PAUSED", []fired{{fsm.EventPauseLink, 0}, {fsm.EventLinkFailed, 0}, {fsm.EventRepaired, 0}}},
+		"an outage of a link":    {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{{fsm.EventRemoteError, 0}, {fsm.EventPauseLink, 0}, {fsm.EventResumeLink, 0}}},
+		"four failed probes":     {fsm.Link(), "ACTIVE", "ACTIVE", []fired{failed, failed, failed, failed}},
+		"five failed probes":     {fsm.Link(), "ACTIVE", "UNAVAILABLE", []fired{failed, failed, failed, failed, failed}},
+		"a pause that is told":   {fsm.Link(), "FAILED", "ACTIVE", []fired{{fsm.EventRepaired, fsm.LinkIsPaused}, {fsm.EventResumeLink, 0}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t, c.table, c.from, fsm.Hooks{})
@@ -73,6 +77,143 @@ func TestFactsNameTheVerbOfAStop(t *testing.T) {
 	_, err := m.Fire(t.Context(), fsm.EventDrained, fsm.PromoteUnderWay|fsm.CaughtUp|fsm.Synced)
 	if cause := m.MirrorState().Cause; err != nil || cause != fsm.Promoted {
 		t.Errorf("the cause of the stop is %v: %v", cause, err)
+	}
+}
+
+// Once an event has had a fact about the first state, the machine decides like its table until it leaves that state.
+func TestAMachineReliesOnTheFactsAboutItsFirstState(t *testing.T) {
+	const first = fsm.State(link.MirrorPendingStopped)
+	m := newMachine(t, fsm.Mirror(), first, fsm.Hooks{})
+	if _, err := m.Fire(t.Context(), fsm.EventFailover, 0); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, e := range []struct {
+		name  fsm.Event
+		facts fsm.Facts
+	}{
+		{fsm.EventDrained, fsm.PauseVariant}, // the failover is not among the facts
+		{fsm.EventFailover, fsm.PromoteUnderWay},
+		{fsm.EventFailover, 0},
+		{fsm.EventDrained, 0},
+	} {
+		got, _ := m.Fire(t.Context(), e.name, e.facts)
+		if want := fsm.Mirror().Next(first, e.name, e.facts); got != want {
+			t.Fatalf("%s with %s: the machine says %+v, the table %+v", e.name, e.facts, got, want)
+		}
+	}
+}
+
+func TestTheFactsOfAnEventThatAHookRefusesDoNotCount(t *testing.T) {
+	m := newMachine(t, fsm.Mirror(), "PENDING_STOPPED", fsm.Hooks{Before: func(_ context.Context, tr fsm.Transition) error {
+		if tr.Event == fsm.EventStalled {
+			return errors.New("refused")
+		}
+		return nil
+	}})
+	if _, err := m.Fire(t.Context(), fsm.EventStalled, fsm.PromoteUnderWay); !errors.Is(err, fsm.ErrHook) {
+		t.Fatalf("the hook has not refused: %v", err)
+	}
+
+	for _, e := range []fsm.Event{fsm.EventFailover, fsm.EventDrained} { // it remembers the failover, which ignores the lag
+		if _, err := m.Fire(t.Context(), e, 0); err != nil {
+			t.Errorf("%s: %v", e, err)
+		}
+	}
+}
+
+// A machine that got only the name of a state learns the rest from the facts.
+func TestFactsAreStoredWhereTheyApply(t *testing.T) {
+	const withdrawal = fsm.Interrupted | fsm.FailoverUnderWay
+	for name, c := range map[string]struct {
+		from          fsm.State
+		event         fsm.Event
+		facts         fsm.Facts
+		verb          fsm.Underway
+		isInterrupted bool
+	}{
+		"a failover":                  {"PENDING_STOPPED", fsm.EventStalled, fsm.FailoverUnderWay, fsm.FailingOver, false},
+		"the withdrawal of a restore": {"PENDING_STOPPED", fsm.EventStalled, withdrawal, fsm.FailingOver, true},
+		"a promotion withdraws none":  {"PENDING_STOPPED", fsm.EventStalled, fsm.Interrupted | fsm.PromoteUnderWay, fsm.Promoting, false},
+		"a reverse":                   {"PENDING_STOPPED", fsm.EventStalled, fsm.ReverseUnderWay, fsm.ReversingToStart, false},
+		"an interrupted restore":      {"FAILED", fsm.EventPeerTold, fsm.Interrupted | fsm.FreshRequest, fsm.Idle, true},
+		"a topic that copies":         {"ACTIVE", fsm.EventPartitionsAdded, withdrawal, fsm.Idle, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t, fsm.Mirror(), c.from, fsm.Hooks{})
+			_, err := m.Fire(t.Context(), c.event, c.facts)
+			if s := m.MirrorState(); err != nil || s.Verb != c.verb || s.Interrupted() != c.isInterrupted || (s.Error != "") != c.isInterrupted {
+				t.Errorf("the state is %+v: %v", s, err)
+			}
+		})
+	}
+}
+
+// Both clusters must end a reverse with the same sequence number, or a later restore could go the wrong way.
+func TestAReverseByFactsEndsWithOneNumber(t *testing.T) {
+	mirror := newMachine(t, fsm.Mirror(), "PENDING_STOPPED", fsm.Hooks{})
+	_, stopErr := mirror.Fire(t.Context(), fsm.EventDrained, fsm.ReverseUnderWay|fsm.CaughtUp|fsm.Synced)
+	source := newMachine(t, fsm.Mirror(), "PENDING_MIRROR", fsm.Hooks{})
+	_, startErr := source.Fire(t.Context(), fsm.EventPeerStopped, fsm.SameAttempt|fsm.FreshRequest)
+	if err := errors.Join(stopErr, startErr); err != nil {
+		t.Fatal(err)
+	}
+
+	if stopped, started := mirror.MirrorState().Sequence, source.MirrorState().Sequence; stopped != 1 || started != 1 {
+		t.Errorf("the sequence numbers are %d and %d, want 1 for the first reverse", stopped, started)
+	}
+}
+
+// A caller that passes all true facts of an event gets the verdict of the step function, and the same state.
+func TestFactsThatAMachineKnowsChangeNothing(t *testing.T) {
+	for _, s := range []fsm.MirrorState{
+		{Status: link.MirrorPendingStopped, Verb: fsm.ReversingToPause, Attempt: 3, PeerFenced: true},
+		{Status: link.MirrorStopped, Sequence: 1},
+		{Status: fsm.Regular, Sequence: 2},
+	} {
+		for _, name := range fsm.Mirror().Events() {
+			m, err := fsm.NewMirrorMachine(s, fsm.Policy{}, fsm.Hooks{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			e := fsm.MirrorEvent{Name: name, Facts: fsm.CaughtUp | fsm.Synced, Sequence: s.Attempt}
+			next, want := fsm.StepMirror(s, e, fsm.Policy{})
+			if got, _ := m.Fire(t.Context(), name, fsm.MirrorFacts(s, e, fsm.Policy{})); got != want || !reflect.DeepEqual(m.MirrorState(), next) {
+				t.Errorf("%s in %+v: %+v after %+v\nwant %+v after %+v", name, s, m.MirrorState(), got, next, want)
+			}
+		}
+	}
+}
+
+// Without a sequence number, a message counts as the number 0. One fact about its number ends that assumption.
+func TestAMessageHasOnlyTheSequenceFactsThatArePassed(t *testing.T) {
+	m, err := fsm.NewMirrorMachine(fsm.MirrorState{Status: link.MirrorPendingMirror, Verb: fsm.ReversingToStart, Attempt: 1}, fsm.Policy{}, fsm.Hooks{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, _ := m.Fire(t.Context(), fsm.EventPeerStopped, fsm.SameAttempt); v.Verdict != fsm.Noop {
+		t.Errorf("a stop without FreshRequest: %+v, want a no-op", v)
+	}
+}
+
+// Only FAILED can hide a pause, and only PAUSED an outage. In another state, these facts are false and count for nothing.
+func TestFactsDoNotOverruleTheDisplayedStateOfALink(t *testing.T) {
+	for half, f := range map[fsm.HalfState]fsm.Facts{
+		{Health: fsm.Healthy}:              fsm.LinkIsPaused | fsm.RemoteDown,
+		{Health: fsm.Unavailable}:          fsm.LinkIsPaused,
+		{Health: fsm.Failed, Paused: true}: fsm.RemoteDown,
+	} {
+		half.Since = time.Unix(1, 0)
+		for _, e := range fsm.Link().Events() {
+			m, err := fsm.NewLinkMachine(half, fsm.Hooks{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			next, want := fsm.StepLink(half, fsm.LinkEvent{Name: e})
+			if got, _ := m.Fire(t.Context(), e, f); got != want || m.HalfState() != next {
+				t.Errorf("%s with %s in %+v: got %+v, want %+v", e, f, half, m.HalfState(), next)
+			}
+		}
 	}
 }
 

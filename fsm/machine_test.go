@@ -1,6 +1,7 @@
 package fsm_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -167,8 +168,11 @@ func TestMachineSurvives(t *testing.T) {
 		if !errors.As(err, &hook) || !errors.Is(err, fsm.ErrHook) {
 			t.Fatalf("%s: %v", c.hook, err)
 		}
-		if hook.Hook != c.hook || hook.Moved != c.moved || hook.Err != c.err || (hook.Panic == nil) != (c.err != nil) || err.Error() == "" {
+		if hook.Hook != c.hook || hook.Moved != c.moved || hook.Err != c.err || (hook.Panic == nil) != (c.err != nil) {
 			t.Errorf("%s: %+v", c.hook, hook)
+		}
+		if cause := fmt.Sprint(cmp.Or(hook.Panic, any(c.err))); !strings.Contains(err.Error(), cause) {
+			t.Errorf("%s: the error %q does not show its cause %q", c.hook, err, cause)
 		}
 		if c.err != nil && !errors.Is(err, c.err) {
 			t.Errorf("%s: %v does not unwrap", c.hook, err)
@@ -341,6 +345,103 @@ func TestWorkThatAHookStarted(t *testing.T) {
 			t.Errorf("%v in %s", err, m.State())
 		}
 	})
+}
+
+func TestTheContextOfAHookThatHasReturnedIsAnOrdinaryOne(t *testing.T) {
+	var kept context.Context
+	m := newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, _ fsm.Transition) { kept = ctx }})
+	if _, err := m.Fire(t.Context(), fsm.EventPause, 0); err != nil {
+		t.Fatal(err)
+	}
+
+	if _, err := m.Fire(kept, fsm.EventResume, 0); err != nil || m.State() != "ACTIVE" {
+		t.Errorf("%v in %s", err, m.State())
+	}
+}
+
+// The context of an inner hook that has returned still belongs to the outer hook, which its machine waits for.
+func TestAnOuterHookIsNotReentrantThroughAnInnerContext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var kept context.Context
+		inner := newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, _ fsm.Transition) { kept = ctx }})
+
+		var outer *fsm.Machine
+		var errs [2]error
+		outer = newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, _ fsm.Transition) {
+			_, errs[0] = inner.Fire(ctx, fsm.EventPause, 0)
+			_, errs[1] = outer.Fire(kept, fsm.EventResume, 0)
+		}})
+		if _, err := outer.Fire(t.Context(), fsm.EventPause, 0); err != nil || errs != [2]error{nil, fsm.ErrReentrant} {
+			t.Errorf("%v, in the hook %v", err, errs)
+		}
+	})
+}
+
+// A hook whose calls of another machine have returned no longer waits for it, so that machine's hook may wait in turn.
+func TestAHookWaitsOnlyDuringItsCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var first, second *fsm.Machine
+		var errs [3]error
+		release := make(chan struct{})
+		first = newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, tr fsm.Transition) {
+			if tr.Event == fsm.EventPause {
+				_, errs[0] = second.Fire(ctx, fsm.EventPause, 0)
+				_, errs[1] = second.Fire(ctx, fsm.EventResume, 0)
+				<-release
+			}
+		}})
+		second = newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{After: func(ctx context.Context, tr fsm.Transition) {
+			if tr.Event == fsm.EventFailover {
+				_, errs[2] = first.Fire(ctx, fsm.EventFailover, 0)
+			}
+		}})
+
+		go first.Fire(t.Context(), fsm.EventPause, 0)
+		synctest.Wait()
+		go second.Fire(t.Context(), fsm.EventFailover, 0)
+		synctest.Wait()
+		close(release)
+		synctest.Wait()
+		if errs != [3]error{} || first.State() != "PENDING_STOPPED" {
+			t.Errorf("the first machine is %s; in the hooks: %v", first.State(), errs)
+		}
+	})
+}
+
+// waitedContext calls a function when somebody begins to wait for its end.
+type waitedContext struct {
+	context.Context
+	onWait func()
+}
+
+func (c waitedContext) Done() <-chan struct{} {
+	c.onWait()
+	return c.Context.Done()
+}
+
+func TestCancelledWhenTheMachineBecomesFree(t *testing.T) {
+	for range 20 { // a select chooses at random
+		synctest.Test(t, func(t *testing.T) {
+			release := make(chan struct{})
+			m := newMachine(t, fsm.Mirror(), "ACTIVE", fsm.Hooks{Enter: func(context.Context, fsm.Transition) { <-release }})
+			go m.Fire(t.Context(), fsm.EventPause, 0)
+			synctest.Wait()
+
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			both := sync.OnceFunc(func() {
+				cancel()
+				close(release)
+				synctest.Wait()
+			})
+			if _, err := m.Fire(waitedContext{ctx, both}, fsm.EventFailover, 0); !errors.Is(err, context.Canceled) || m.State() != "PAUSED" {
+				t.Errorf("%v in %s", err, m.State())
+			}
+			if _, err := m.Fire(t.Context(), fsm.EventResume, 0); err != nil {
+				t.Errorf("afterwards: %v", err)
+			}
+		})
+	}
 }
 
 func TestCancelledWhileWaiting(t *testing.T) {

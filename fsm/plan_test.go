@@ -94,6 +94,12 @@ func TestPlan(t *testing.T) {
 	failedLink.LocalLink = fsm.HalfState{Health: fsm.Failed}
 	stoppedHere := fsm.TopicPair{Local: fsm.MirrorState{Status: link.MirrorStopped, Sequence: 1}, Peer: stored(fsm.Regular)}
 	later := fsm.TopicPair{Local: fsm.MirrorState{Status: link.MirrorStopped, Sequence: 1}, Peer: fsm.MirrorState{Status: link.MirrorStopped, Sequence: 2}}
+	stoppedAlike := fsm.LikelyPair(link.MirrorStopped, link.MirrorStopped)
+	reversedAgain := fsm.TopicPair{
+		Local: fsm.LikelyState(link.MirrorPendingMirror),
+		Peer:  fsm.MirrorState{Status: link.MirrorPendingSynchronize, Verb: fsm.ReversingToPause, Attempt: 2, PeerWaits: true},
+	}
+	bothStop := fsm.TopicPair{Local: fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.FailingOver}, Peer: promoting.Local}
 	for _, c := range []struct {
 		name string
 		from fsm.TopicPair
@@ -117,6 +123,16 @@ func TestPlan(t *testing.T) {
 		{"no restore from a diverged topic", withError(failed, link.MirrorUnexpectedTruncation), fsm.GoalSource, fsm.Conditions{}, byFailover + " " + peers(recreated)},
 		{"nor after its failover", withError(stoppedHere, link.MirrorUnexpectedTruncation), fsm.GoalSource, fsm.Conditions{}, peers(recreated)},
 		{"NO_ERROR is no divergence", withError(stoppedHere, link.MirrorNoError), fsm.GoalSource, fsm.Conditions{}, peers(byRestore)},
+		{"nor is NOT_SET", withError(stoppedHere, link.MirrorErrorNotSet), fsm.GoalSource, fsm.Conditions{}, peers(byRestore)},
+		{"a restore does not go on from a diverged topic", pairOf(link.MirrorPendingSetupForRestore, link.MirrorFailed), fsm.GoalMirror, fsm.Conditions{}, peers(byFailover) + " " + recreated},
+		{"a promoted topic has no records of its own", bothStop, fsm.GoalSource, fsm.Conditions{}, "peer.~drained ~drained " + peers(byRestore)},
+		{"nor has a topic that synchronizes", midReverse, "PAUSED", fsm.Conditions{Always: fsm.Prefixed}, "delete-topic! peer.~peer-abort create pause"},
+		{"of two equal stops the wanted source stays", stoppedAlike, fsm.GoalMirror, fsm.Conditions{}, recreated},
+		{"a later reverse does not make a stop later", fsm.TopicPair{Local: stoppedAlike.Local, Peer: fsm.MirrorState{Status: link.MirrorStopped, Sequence: 1, Attempt: 3}}, fsm.GoalMirror, fsm.Conditions{}, recreated},
+		{"the number of an ordinary topic is no stop", fsm.TopicPair{Local: stoppedHere.Local, Peer: fsm.MirrorState{Status: fsm.Regular, Sequence: 2}}, fsm.GoalSource, fsm.Conditions{}, peers(recreated)},
+		{"a newer reverse replaces the one that fenced", reversedAgain, fsm.GoalMirror, fsm.Conditions{}, "~peer-reverse peer.~peer-fenced peer.~synchronized peer.~drained ~peer-stopped resume"},
+		{"a reverse is preferred to a promotion", pairOf(link.MirrorPendingMirror, link.MirrorActive), "PENDING_SYNCHRONIZE", fsm.Conditions{}, "~peer-abort " + peers(byReverse) + " reverse-and-start-mirror"},
+		{"a failover takes fewer actions than giving up", refused, "STOPPED", fsm.Conditions{Policy: fsm.Policy{MidReverseFailover: fsm.MidReverseChecked}}, byFailover},
 		{"a withdrawn restore keeps its records", withdrawn, fsm.GoalSource, fsm.Conditions{}, peers(recreated)},
 		{"unless it is to be a mirror topic", withdrawn, fsm.GoalMirror, fsm.Conditions{}, byRestore},
 		{"a refused reverse is given up", refused, fsm.GoalMirror, fsm.Conditions{}, "pause resume"},
@@ -160,6 +176,7 @@ func TestPlan(t *testing.T) {
 		{"to a status that goes by", pairOf(link.MirrorActive, fsm.Regular), "PENDING_STOPPED", fsm.Conditions{}, "promote!"},
 		{"to a pause", pairOf(link.MirrorActive, fsm.Regular), "PAUSED", fsm.Conditions{}, "pause"},
 		{"to the status it has", pairOf(link.MirrorPaused, fsm.Regular), "PAUSED", cut, ""},
+		{"to the failure it has", failed, "FAILED", fsm.Conditions{}, ""},
 		{"to an ordinary topic", pairOf(link.MirrorPendingMirror, fsm.Regular), "REGULAR", fsm.Conditions{}, "~peer-abort"},
 	} {
 		steps, err := fsm.Plan(c.from, c.goal, c.c)
@@ -290,6 +307,13 @@ func TestNoPlan(t *testing.T) {
 		{pairOf(link.MirrorStopped, fsm.Regular), "REGULAR", fsm.Conditions{}, `"REGULAR": a STOPPED topic is writable already, and deleting its link`},
 		{pairOf(link.MirrorStopped, fsm.Regular), "REGULAR", fsm.Conditions{Never: fsm.Bidirectional}, `"REGULAR": a STOPPED topic is writable already`},
 		{pairOf(link.MirrorActive, fsm.Regular), "REGULAR", fsm.Conditions{}, `"REGULAR": plan for "writable" instead`},
+		{pairOf(link.MirrorPaused, fsm.Absent), "REGULAR", fsm.Conditions{}, `"writable"`},
+		{fsm.LikelyPair(link.MirrorPendingRestore, ""), "REGULAR", fsm.Conditions{}, "by force"},
+		{pairOf(link.MirrorPendingMirror, link.MirrorFailed), "REGULAR", fsm.Conditions{Never: fsm.PeerReachable}, "can't be reached"},
+		{pairOf(fsm.Regular, fsm.Regular), "STOPPED", fsm.Conditions{}, "on the other cluster"},
+		{pairOf(fsm.Regular, fsm.Regular), "PENDING_MIRROR", fsm.Conditions{}, "on the other cluster"},
+		{fsm.LikelyPair(link.MirrorPendingSynchronize, link.MirrorPendingSynchronize), "PENDING_STOPPED", fsm.Conditions{}, "policy"},
+		{pairOf(fsm.Absent, link.MirrorPendingSetupForRestore), fsm.GoalMirror, fsm.Conditions{}, "(two-cycle)"},
 		{pairOf(fsm.Absent, fsm.Regular), "REGULAR", fsm.Conditions{}, "create it on the cluster"},
 		{fsm.LikelyPair(link.MirrorPendingMirror, ""), "REGULAR", fsm.Conditions{}, "by pausing the peer's topic"},
 		{fsm.LikelyPair(link.MirrorPendingMirror, ""), fsm.GoalWritable, fsm.Conditions{Never: fsm.CaughtUp}, "on the other cluster; a PENDING_MIRROR topic becomes REGULAR by"},
@@ -318,14 +342,28 @@ func TestNoPlanBlamesOnlyTheObstacles(t *testing.T) {
 		c     fsm.Conditions
 		other string
 	}{
-		"no deletion": {pairOf(fsm.Regular, fsm.Regular), fsm.GoalMirror, fsm.Conditions{NoFailover: true, NoDeletion: true}, "failover"},
-		"no answer":   {fsm.LikelyPair(link.MirrorPendingMirror, ""), fsm.GoalWritable, fsm.Conditions{Never: fsm.PeerReachable}, "deletes or truncates"},
+		"no deletion":      {pairOf(fsm.Regular, fsm.Regular), fsm.GoalMirror, fsm.Conditions{NoFailover: true, NoDeletion: true}, "failover"},
+		"no answer":        {fsm.LikelyPair(link.MirrorPendingMirror, ""), fsm.GoalWritable, fsm.Conditions{Never: fsm.PeerReachable}, "deletes or truncates"},
+		"a sacrifice":      {fsm.LikelyPair(link.MirrorPendingStopped, ""), "PENDING_SETUP_FOR_RESTORE", fsm.Conditions{}, "policy"},
+		"another goal":     {pairOf(link.MirrorPendingMirror, fsm.Regular), "STOPPED", fsm.Conditions{}, "becomes REGULAR"},
+		"no topic":         {pairOf(fsm.Absent, fsm.Absent), fsm.GoalMirror, fsm.Conditions{NoFailover: true}, "excluded"},
+		"an accepted verb": {pairOf(link.MirrorFailed, link.MirrorStopped), "PENDING_MIRROR", fsm.Conditions{Never: fsm.Bidirectional}, "local rejects failover"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := fsm.Plan(c.from, c.goal, c.c); !errors.Is(err, fsm.ErrNoPlan) || strings.Contains(err.Error(), c.other) {
 				t.Errorf("the error is %v, want no plan, for another reason than %q", err, c.other)
 			}
 		})
+	}
+}
+
+// Both a link and a mirror topic can be resumed, and the operator must know which one is meant.
+func TestAStepOfTheLinkReadsDifferently(t *testing.T) {
+	ofTopic := fsm.PlanStep{Side: fsm.Local, Machine: "mirror", Event: fsm.EventResume, From: "PAUSED", To: "ACTIVE"}
+	ofLink := ofTopic
+	ofLink.Machine = "link"
+	if ofLink.String() == ofTopic.String() {
+		t.Errorf("both steps read %q", ofLink)
 	}
 }
 
