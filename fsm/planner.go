@@ -176,7 +176,6 @@ func (p *planner) duty(at, side int, d Duty) {
 		ask := p.event(pair, 1-side, EventPeerReverse)
 		ask.Sequence, ask.Pause = d.Sequence, d.Pause
 		p.mirror(at, 1-side, true, ask)
-		return
 	case WaitForPeer:
 		if news, ok := PeerNews(pair.topic[side], other.Status, other.Sequence, nil); ok {
 			report.Name, report.Sequence = news.Name, news.Sequence
@@ -213,14 +212,11 @@ func (p *planner) mirror(at, side int, wait bool, e MirrorEvent) {
 
 var irreversible = []Event{EventPromote, EventFailover, EventTruncateAndRestore, EventDeleteTopic}
 
-// link adds the pair that follows from an event of a link half.
+// link adds the pair that follows from an event that heals a link half. The table accepts each such event.
 func (p *planner) link(at, side int, wait bool, e LinkEvent) {
 	pair := p.nodes[at].pair
 	before := linkState(pair.link[side])
 	after, v := StepLink(pair.link[side], e)
-	if v.Verdict != Accept {
-		return
-	}
 	pair.link[side] = after
 	p.add(at, pair, p.nodes[at].logs, 0, PlanStep{
 		Side: sides[side], Machine: linkTable.name, Event: e.Name, Wait: wait,
@@ -277,7 +273,7 @@ func (p *planner) event(pair *halves, side int, name Event) MirrorEvent {
 	default:
 		f |= SourceReadable | PeerMirrors
 	}
-	if name == EventPause && showsReason(&pair.topic[side]) {
+	if showsReason(&pair.topic[side]) {
 		f |= Stalled
 	}
 	e := MirrorEvent{Name: name, Sequence: other.HighSequence()}

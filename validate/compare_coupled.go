@@ -56,7 +56,7 @@ func connectionPartOf(name string) connectionPart {
 	switch {
 	case !known:
 		return connectionPart{}
-	case name == "bootstrap.servers", name == "security.protocol", isLocal && strings.HasPrefix(name, "listener"):
+	case name == "bootstrap.servers", name == "security.protocol", strings.HasPrefix(name, "listener"):
 		return connectionPart{isLocal, endpointPart}
 	}
 	for _, prefix := range []string{"sasl.", "ssl.key", "ssl.trust", "ssl."} {
@@ -122,8 +122,8 @@ func (c *configComparison) withheldKeys() []string {
 	}
 
 	maps.DeleteFunc(names, func(name string, _ bool) bool {
-		key, known := keyOrZero(name)
-		return !known && !isProviderConfig(name) || key.Category == link.CategoryInternal || c.isFilledIn(name) || c.unlisted[name]
+		_, known := link.LookupKey(name)
+		return !known && !isProviderConfig(name) || c.isFilledIn(name) || c.unlisted[name]
 	})
 	return slices.CompactFunc(slices.Sorted(maps.Keys(names)), func(a, b string) bool { return isProviderConfig(a) && isProviderConfig(b) })
 }
@@ -214,8 +214,8 @@ func (c *configComparison) addCompanions() {
 	sendsProviders := c.sendsProviders(changes, changesConnection)
 	goesWithProviders := func(name string) bool { return sendsProviders && (isProviderConfig(name) || c.mayUseProviders(name)) }
 	for _, secret := range c.Hidden {
-		if part := connectionPartOf(secret.Name); part.name != "" && goesWithProviders(secret.Name) {
-			changesConnection[part.isLocal] = true
+		if goesWithProviders(secret.Name) { // the providers count as a part of the connection to the other cluster
+			changesConnection[connectionPartOf(secret.Name).isLocal] = true
 		}
 	}
 	for _, secret := range c.Hidden {

@@ -47,8 +47,8 @@ func (c *configComparison) noteMisspelt(key, value string) (differs bool) {
 	if c.wanted[key] != nil {
 		return false
 	}
-	existing, readable := c.existingValue(key)
-	differs = value == "" || !readable || !sameConfigValue(key, existing, value)
+	existing, _ := c.existingValue(key) // a hidden value is empty, so it differs
+	differs = value == "" || !sameConfigValue(key, existing, value)
 	c.misspelt[key] = c.misspelt[key] || differs
 	return differs
 }

@@ -79,12 +79,12 @@ func (c *configComparison) wantedProviders() map[string]bool {
 	return names
 }
 
-// sendsProviders reports whether the changes, with the secrets of the connections that they change, have a config of
-// the providers, or a reference that may need a hidden one.
+// sendsProviders reports whether the changes have a config of the providers, or need a hidden one. They need it if they
+// change the connection to the other cluster, or send a reference, perhaps in a secret of the local connection.
 func (c *configComparison) sendsProviders(changes []link.ConfigChange, changesConnection map[bool]bool) bool {
 	sent := namesOf(changes)
 	for name := range c.wanted {
-		if part := connectionPartOf(name); part.name != "" && changesConnection[part.isLocal] {
+		if changesConnection[true] && connectionPartOf(name).isLocal {
 			sent = append(sent, name)
 		}
 	}

@@ -22,12 +22,10 @@ func newFilterSet(rules []filterRule, groups bool) *FilterSet {
 	f.groups = groups
 	var in, out []item
 	for i, r := range rules {
-		if x := r.item(i); x.text == "" && !x.begins {
-			continue // the name can't exist
-		} else if r.Exclude {
-			out = append(out, x)
+		if r.Exclude {
+			out = append(out, r.item(i))
 		} else {
-			in = append(in, x)
+			in = append(in, r.item(i))
 		}
 	}
 	f.in, f.out = newCover(in), newCover(out)
@@ -51,7 +49,7 @@ func (f *FilterSet) Names() (names []string) {
 		return nil
 	}
 	for _, r := range f.rules {
-		if !r.Exclude && !r.Prefixed && r.Name != "*" && f.Selects(r.Name) {
+		if !r.Prefixed && r.Name != "*" && f.Selects(r.Name) {
 			names = append(names, r.Name)
 		}
 	}
@@ -131,7 +129,7 @@ func (f *FilterSet) verdict(i int, r filterRule) (deadKind, int) {
 	if by := other.all(x); by >= 0 && !r.Exclude {
 		return deadShadowed, by
 	}
-	if by := own.all(x); by >= 0 && by != i {
+	if by := own.all(x); by != i {
 		return deadCovered, by
 	}
 	if meets := other.ruleCovering(x.text) >= 0 || x.begins && other.within(x.text); r.Exclude && !meets {
@@ -143,7 +141,7 @@ func (f *FilterSet) verdict(i int, r filterRule) (deadKind, int) {
 // impossible reports whether no name fits the rule.
 func (f *FilterSet) impossible(r filterRule) bool {
 	switch {
-	case !r.Prefixed && r.Name == "*", f.groups && r.Name != "":
+	case !r.Prefixed && r.Name == "*", f.groups:
 		return false
 	case r.Prefixed:
 		return !link.PlainName(r.Name) || len(r.Name) > link.MaxTopicLength
