@@ -32,8 +32,10 @@ var (
 	// wikiMark is a line that begins or ends a block in a ticket.
 	wikiMark = regexp.MustCompile(`^\{(?:noformat|code|quote|panel)(?:[:|][^"}]*)?\}$`)
 	// yamlLine begins a document in YAML, or a line of it that is not indented.
-	yamlLine     = regexp.MustCompile(`^(?:---(?:\s|$)|\.\.\.$|- |-$|#|%[A-Z]|["']?[a-z][a-z_]*["']?:(?:\s|$))`)
-	indentedYAML = regexp.MustCompile(`^ +(?:- )?["']?[a-z][a-z_]*["']?:(?:\s|$)`)
+	yamlLine = regexp.MustCompile(`^(?:---(?:\s|$)|\.\.\.$|- |-$|#|%[A-Z]|["']?[a-z][a-z_]*["']?:(?:\s|$))`)
+	// beginsOtherForm matches the first line about a mirror topic in a table, in YAML and in the forms of PowerShell.
+	beginsOtherForm = regexp.MustCompile(`^[ |]*Link Name +\||^(?:- )?(?:kind|link_name|mirror_topic_name)\b`)
+	indentedYAML    = regexp.MustCompile(`^ +(?:- )?["']?[a-z][a-z_]*["']?:(?:\s|$)`)
 )
 
 // document reads the outputs in a text. Other text is recorded as skipped.
@@ -71,6 +73,7 @@ func (l *Listing) document(whole string) error {
 			}
 			command.WriteString(part)
 			l.name(last)
+			l.endDescription()
 			text, last = rest, l.newCommand(command.String())
 			continue
 		case responseHead.MatchString(first):
@@ -115,11 +118,14 @@ func (l *Listing) output(text string) (rest string, isYAML bool, err error) {
 	line, rest, _ := strings.Cut(text, "\n")
 	next, _, _ := strings.Cut(rest, "\n")
 	first, part := strings.TrimSpace(line), ""
+	l.endDescription()
+	defer l.endDescription()
+
 	switch {
 	case first[0] == '<':
 		return "", false, l.page(text)
 	case toolLine.MatchString(first), configLine.MatchString(first):
-		part, rest = splitWhere(text, func(line string) bool { return strings.ContainsAny(line[:min(1, len(line))], "{[<") })
+		part, rest = splitWhere(text, endsToolLines)
 		l.fromTools = true
 		return rest, false, l.lines(part)
 	case yamlLine.MatchString(line):
@@ -235,6 +241,11 @@ func joinStrings(text string) (value []byte, length int) {
 		}
 	}
 	return nil, 0
+}
+
+// endsToolLines reports whether a line ends the output of Kafka's tools, because it begins an output in another form.
+func endsToolLines(line string) bool {
+	return strings.ContainsAny(line[:min(1, len(line))], "{[<") || beginsOtherForm.MatchString(line)
 }
 
 // endsTable returns a function that reports whether a line ends one or more tables. After an empty line,

@@ -22,6 +22,11 @@ func (l *Listing) json(document []byte) error {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
 	l.setClusterFrom(self)
+	if document[0] == '[' {
+		l.endDescription()
+		defer l.endDescription()
+	}
+
 	firstMirror := len(l.Mirrors)
 	for i, item := range items {
 		items[i] = nil                              // so that the text of a long list is freed as it is read
@@ -41,6 +46,7 @@ func (l *Listing) json(document []byte) error {
 				l.LocalCluster = l.Configs[len(l.Configs)-1].ClusterID
 			}
 		case link.KindMirror:
+			l.endDescription()
 			err = decode(&l.Mirrors, item)
 		case link.KindAlterMirror:
 			err = decode(&l.Altered, item)

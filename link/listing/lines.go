@@ -129,6 +129,7 @@ func (t *replicaTable) add(l *Listing, line string) bool {
 	cells := strings.Fields(line)
 	if len(cells) > 4 && cells[3] == "ClusterLink" {
 		t.columns, t.ends = cells, map[string]int64{}
+		l.endDescription()
 		return true
 	}
 	if t.columns == nil || len(cells) != len(t.columns) {

@@ -78,6 +78,9 @@ func (l *Listing) addObject(r record) bool {
 		f.value = strings.Trim(f.value, "{}")
 		kept = append(kept, f)
 	}
+	if lags != nil { // the object has all its partitions
+		l.endDescription()
+	}
 	for _, m := range lags {
 		if !l.add(append(slices.Clip(kept), newField("partition", m[1]), newField("lag", m[2]), newField("last_source_fetch_offset", m[3]))) {
 			return false

@@ -45,6 +45,7 @@ func bordered(line string) bool { return strings.HasPrefix(strings.TrimSpace(lin
 // table reads one table, which is a list or a description. A list has column names, a ruler and a row for each
 // item; a long text continues in further rows, which have only that cell. A description has a row for each name.
 func (l *Listing) table(lines []string) error {
+	l.endDescription()
 	names, cells := tableOf(lines)
 	var rows []record
 	switch {

@@ -75,7 +75,9 @@ func (l *Listing) yamlDocument(text string) error {
 		return fmt.Errorf("%w: neither a table nor JSON nor YAML", ErrUnknown)
 	}
 	items, isList := document.([]any)
-	if !isList {
+	if isList {
+		l.endDescription()
+	} else {
 		items = []any{document}
 	}
 	for _, item := range items {

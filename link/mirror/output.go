@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,33 +35,20 @@ type Output struct {
 	Mirrors    []Listed
 }
 
-// ReadOutput reads what kafka-cluster-mirrors.sh prints of mirrors, as text or JSON, between other lines. It
-// returns false if there is nothing of that kind.
+// ReadOutput reads what kafka-cluster-mirrors.sh prints of mirrors, as text or JSON, between other lines. The text may
+// have several outputs, whose items keep their order. It returns false if there is nothing of that kind.
 func ReadOutput(text string) (o Output, ok bool) {
-	if at := strings.IndexAny(text, "[{"); at >= 0 && strings.Contains(text, `"mirror"`) {
-		for dec := json.NewDecoder(strings.NewReader(text[at:])); ; {
-			var raw json.RawMessage
-			if dec.Decode(&raw) != nil {
-				break
-			}
-			var list []Partition
-			if json.Unmarshal(raw, &list) != nil {
-				var one Partition
-				if json.Unmarshal(raw, &one) != nil {
-					break
-				}
-				list = []Partition{one}
-			}
-			for _, p := range list {
-				if p.Mirror != "" && p.State != "" {
-					o.Partitions = append(o.Partitions, p)
-				}
-			}
-		}
-		return o, len(o.Partitions) > 0
-	}
+	hasJSON := strings.Contains(text, `"mirror"`)
 	var columns []string
-	for line := range strings.Lines(text) {
+	for text != "" {
+		// A bracket within a row of a table is a part of its error.
+		if at := strings.IndexAny(text, "[{\n"); hasJSON && at >= 0 && text[at] != '\n' && (columns == nil || strings.TrimSpace(text[:at]) == "") {
+			text = o.value(text[at:])
+			continue
+		}
+
+		var line string
+		line, text, _ = strings.Cut(text, "\n")
 		words := strings.Fields(line)
 		switch {
 		case len(words) > 3 && words[0] == "MIRROR" && (words[1] == "TOPIC" || words[1] == "TOPICS"):
@@ -71,7 +59,34 @@ func ReadOutput(text string) (o Output, ok bool) {
 			o.row(columns, words)
 		}
 	}
-	return o, ok
+	return o, ok || len(o.Partitions) > 0
+}
+
+// value adds the partitions of the JSON value that a text begins with, and returns the text after it. If there is no such
+// value, it skips the first line, and all further lines before that of the syntax error.
+func (o *Output) value(text string) (rest string) {
+	decoder := json.NewDecoder(strings.NewReader(text))
+	var raw json.RawMessage
+	if err := decoder.Decode(&raw); err != nil {
+		syntax, isSyntax := errors.AsType[*json.SyntaxError](err)
+		if !isSyntax { // the text ends within the value
+			return ""
+		}
+		if end := strings.LastIndexByte(text[:syntax.Offset], '\n'); end >= 0 {
+			return text[end+1:]
+		}
+		_, rest, _ = strings.Cut(text, "\n")
+		return rest
+	}
+
+	if raw[0] == '{' {
+		raw = slices.Concat([]byte("["), raw, []byte("]"))
+	}
+	var list []Partition
+	if json.Unmarshal(raw, &list) == nil { // otherwise it is the output of another tool
+		o.Partitions = append(o.Partitions, slices.DeleteFunc(list, func(p Partition) bool { return p.Mirror == "" || p.State == "" })...)
+	}
+	return text[decoder.InputOffset():]
 }
 
 // row adds a row of a table. No value but an error at its end has blanks.

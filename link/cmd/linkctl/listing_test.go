@@ -72,3 +72,19 @@ func TestHintIsCommand(t *testing.T) {
 		t.Errorf("%s\nwant %s", stdout, want)
 	}
 }
+
+func TestTheLaterDescriptionOfATopicIsUsed(t *testing.T) {
+	describe := func(status string) string {
+		return "$ confluent kafka mirror describe orders --link dr --cluster lkc-west\n" +
+			"  Link Name | Mirror Topic Name | Partition | Partition Mirror Lag | Mirror Status\n" +
+			"------------+-------------------+-----------+----------------------+--------------\n" +
+			"  dr        | orders            |         0 |                    0 | " + status + "\n"
+	}
+
+	if code, out, _ := callWith(describe("ACTIVE")+describe("FAILED"), "doctor", "-"); code != exitInvalid || !strings.Contains(out, "mirror-has-failed") {
+		t.Errorf("doctor exits with %d, want 1 and mirror-has-failed:\n%s", code, out)
+	}
+	if _, out, notes := callWith(describe("ACTIVE")+describe("STOPPED"), "plan", "--goal", "writable", "-"); !strings.Contains(out+notes, "nothing to do") {
+		t.Errorf("want no step for a topic that is STOPPED:\n%s%s", out, notes)
+	}
+}
