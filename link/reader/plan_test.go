@@ -129,3 +129,21 @@ func FuzzResourceAddress(f *testing.F) {
 		}
 	})
 }
+
+func TestPlanKnowsAnEmptyConstant(t *testing.T) {
+	for expression, wantUnknown := range map[string]string{
+		`{"constant_value":{}}`:                  "",
+		`{"constant_value":null}`:                "",
+		`{"constant_value":{"acl.sync.ms":"5"}}`: "*",
+		`{"references":["var.config"]}`:          "*",
+	} {
+		t.Run(expression, func(t *testing.T) {
+			plan := `{"resource_changes":[{"type":"confluent_cluster_link","address":"confluent_cluster_link.l",` +
+				`"change":{"actions":["create"],"after":{"link_name":"dr"},"after_unknown":{"config":true}}}],` +
+				`"configuration":{"root_module":{"resources":[{"type":"confluent_cluster_link","name":"l","expressions":{"config":` + expression + `}}]}}}`
+			if i := Read("f.json", []byte(plan), Terraform)[0]; i.Name != "dr" || i.Unknown() != wantUnknown {
+				t.Errorf("link %q has the unknown configs %q, want dr and %q", i.Name, i.Unknown(), wantUnknown)
+			}
+		})
+	}
+}

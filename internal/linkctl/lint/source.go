@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/patches"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -213,6 +214,8 @@ func (l *Linter) readAll(d *Document, r io.Reader) error {
 		return fmt.Errorf("the file has more than the %d bytes that --max-bytes allows", l.MaxBytes)
 	case int64(len(data)) <= limit:
 		d.Data = data
+	case cmp.Or(l.Input, reader.FormatOf(d.Name, data)) == reader.JSON && document.IsTerraformLog(plain.UTF8(data)):
+		d.Data = data[:link.MaxBytes/2] // enough for the reader to reject it, in any encoding
 	case l.Input == "" && !mayHaveFormat(d.Name):
 		return ErrNoFormat
 	default:

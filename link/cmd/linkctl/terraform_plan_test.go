@@ -66,3 +66,66 @@ func TestAFolderWithoutALinkGetsAHint(t *testing.T) {
 		t.Errorf("exit code %d with %q, want 2 with the hints for Kustomize and Terraform", code, notes)
 	}
 }
+
+func TestTheLogOfTerraformIsRejected(t *testing.T) {
+	const log = `{"@level":"info","@message":"Terraform 1.15.5","@module":"terraform.ui","terraform":"1.15.5","type":"version","ui":"1.3"}
+{"@level":"info","@message":"confluent_cluster_link.dr: Plan to delete","@module":"terraform.ui","change":{"resource":{"resource_type":"confluent_cluster_link"},"action":"delete"},"type":"planned_change"}
+`
+	long := strings.Repeat(log, link.MaxBytes/len(log)+1)
+	inUTF16 := func(ascii string) string { return "\xff\xfe" + strings.Join(strings.Split(ascii, ""), "\x00") + "\x00" }
+	listed := writeListing(t)
+
+	for name, text := range map[string]string{
+		"as printed":       log,
+		"of OpenTofu":      strings.ReplaceAll(log, "terraform.ui", "tofu.ui"),
+		"one line":         log[:strings.IndexByte(log, '\n')],
+		"indented":         strings.NewReplacer(`":`, `": `, `,"`, ",\n  \"").Replace(log),
+		"as a list":        "[" + strings.Replace(log, "\n", ",", 1) + "]",
+		"after other text": "Acquiring state lock.\n" + log,
+		"lines of Windows": "\ufeff" + strings.ReplaceAll(log, "\n", "\r\n"),
+		"UTF-16":           inUTF16(log),
+		"long":             long,
+		"long, in UTF-16":  inUTF16(long),
+	} {
+		t.Run(name, func(t *testing.T) {
+			file, asText := writeTemporary(t, "plan.json", text), writeTemporary(t, "plan.txt", text)
+			for _, args := range [][]string{{"plan", "--to", "-", listed}, {"doctor", "--wanted", file, listed}, {"check", asText}, {"convert", "--to", "cli", "-"}} {
+				if code, out, notes := callWith(text, args...); code == exitOK || !strings.Contains(out+notes, "terraform show -json tfplan") {
+					t.Errorf("%s exits with %d, want a failure that names terraform show -json:\n%s%s", args[0], code, out, notes)
+				}
+			}
+		})
+	}
+
+	for _, text := range []string{log, long} {
+		if code, out, _ := call("check", writeTemporary(t, "plan.log", text)); code == exitOK || !strings.Contains(out, "terraform show -json tfplan") {
+			t.Errorf("%d bytes in plan.log: exit code %d, want a failure that names terraform show -json:\n%s", len(text), code, out)
+		}
+		if code, out, _ := callWith(text, "check", "--input", "terraform", "-"); code == exitOK || !strings.Contains(out, "terraform show -json tfplan") {
+			t.Errorf("%d bytes with --input: exit code %d, want a failure that names terraform show -json:\n%s", len(text), code, out)
+		}
+	}
+
+	quoting := `{"variables":{"last":{"value":{"@module":"terraform.ui"}}},"resource_changes":[` + plannedChange("create", "", plannedLink("dr", "lkc-west")) + `]}`
+	inBothSizes(t, "a plan that quotes a log", quoting, func(t *testing.T, plan string) {
+		if code, out, _ := callWith(plan, "check", "-"); code != exitOK {
+			t.Errorf("exit code %d, want 0:\n%s", code, out)
+		}
+	})
+}
+
+func TestAStatusThatShowsTheStateOfTheLink(t *testing.T) {
+	topic := strings.Repeat("orders.", 12) + "eu"
+	command := "confluent kafka mirror failover " + topic + " --link dr --cluster lkc-west"
+	for _, before := range []string{"SOURCE_UNAVAILABLE", "LINK_FAILED", "LINK_PAUSED"} {
+		for wanted, wantHint := range map[string]string{"FAILED_OVER": command, "PROMOTED": "repair the link", "PAUSED": "repair the link", "ACTIVE": "repair the link"} {
+			t.Run(before+" to "+wanted, func(t *testing.T) {
+				change := plannedChange("update", plannedTopic(topic, topic, "lkc-west", before), plannedTopic(topic, topic, "lkc-west", wanted))
+				code, out, _ := callWith(terraformPlan(change), "check", "-")
+				if code != exitInvalid || !strings.Contains(out, "provider-refuses-transition") || !strings.Contains(out, wantHint) || strings.Contains(out, "service rejects") {
+					t.Errorf("exit code %d, want 1, the hint %q, and no claim that the service rejects it:\n%s", code, wantHint, out)
+				}
+			})
+		}
+	}
+}
