@@ -138,7 +138,7 @@ var bodyMembers = []string{memberSource, memberDestination, memberRemote, member
 // findingRules has the rules for the findings of packages link, link/reader and store/dryrun.
 var findingRules = func() map[link.Code]*Rule {
 	byCode := map[link.Code]*Rule{}
-	for _, r := range slices.Concat(decoderRules, operationRules, outsideRules, mirrorRules, []*Rule{ruleMirrorMaybeSynced, ruleURLBootstrap}) {
+	for _, r := range slices.Concat(decoderRules, operationRules, outsideRules, mirrorRules, []*Rule{ruleMirrorMaybeSynced, ruleMirrorNoSource, ruleURLBootstrap}) {
 		byCode[r.Code] = r
 	}
 	return byCode

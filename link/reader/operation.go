@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -131,6 +132,10 @@ func asksFor(n *document.Node) (name link.Operation) {
 			return ""
 		case "source_topic_name":
 			name = link.OpCreateMirror
+		case "mirror_topic_name":
+			if n.Get("mirror_status") == nil { // otherwise it is a listing
+				name = cmp.Or(name, link.OpCreateMirror)
+			}
 		case string(namesPointer[1:]), string(patternPointer[1:]):
 			name = link.Operation(link.Pause)
 		case string(link.ChangesPointer[1:]):
