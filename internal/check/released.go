@@ -17,11 +17,11 @@ import (
 )
 
 // releasedCommits are the commits that users may have installed, the oldest first.
-var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f", "3942545", "8c48ebc", "d56642f", "f3436376", "f3b813fa", "7d994ebb", "43ab78c9"}
+var releasedCommits = []string{"bb9a6f7", "0f34ed4", "1dc6ab9", "850c33f", "3942545", "8c48ebc", "d56642f", "f3436376", "f3b813fa", "7d994ebb", "43ab78c9", "c2ed140a"}
 
 // suiteCommits are the released commits whose external tests and scenarios must pass with today's code. They are the
 // newest release and f3436376, because only that suite tests the function host.Run fully.
-var suiteCommits = []string{"f3436376", "43ab78c9"}
+var suiteCommits = []string{"f3436376", "c2ed140a"}
 
 // differencesFile lists the tests of suiteCommits that fail, and describes its own format.
 const differencesFile = "internal/check/released/differences.txt"
