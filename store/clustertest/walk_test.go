@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -109,5 +110,43 @@ func TestWalkDoesEverything(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestMostLongWalksReachAVerb(t *testing.T) {
+	accepted := clustertest.Match{When: func(a clustertest.Action) bool {
+		_, isVerb := link.Operation(a.What).Verb()
+		return isVerb && a.Error == ""
+	}}
+	for _, mode := range []string{"BIDIRECTIONAL", "DESTINATION", "SOURCE"} {
+		walks, reached := testsize.Of(20, 100), 0
+		for seed := range walks {
+			w := clustertest.NewT(withoutLog{t}, "east", "west")
+			w.Seed(uint64(seed))
+			w.Link("dr", "east", "west", "link.mode", mode)
+			w.Walk(1000, nil)
+			if len(w.Trace().Select(accepted)) > 0 {
+				reached++
+			}
+		}
+		t.Logf("%s: %d of %d walks have an accepted verb", mode, reached, walks)
+		if reached < walks*8/10 {
+			t.Errorf("%s: want at least 80 %%", mode)
+		}
+	}
+}
+
+// withoutLog keeps a failure from printing the trace of each world.
+type withoutLog struct{ *testing.T }
+
+func (withoutLog) Logf(string, ...any) {}
+
+func TestWalkWithoutVerbs(t *testing.T) {
+	w := mirrored(t)
+	w.Walk(500, &clustertest.WalkOptions{Verbs: []link.Verb{}})
+	for _, a := range w.Trace().Actions {
+		if _, isVerb := link.Operation(a.What).Verb(); isVerb {
+			t.Errorf("the walk has requested %s", a.What)
+		}
 	}
 }
