@@ -44,7 +44,7 @@ func (w *World) Request(ctx context.Context, a Action, do func(context.Context) 
 	}
 	ctx = w.beginRequest(ctx)
 	c := &call{n: n, action: Action{Cluster: a.Cluster, Topic: a.Topic, Actor: a.Actor, What: Request}}
-	c.effect = w.applyFault(ctx, &c.action, nil)
+	c.effect = w.applyFaultToCall(ctx, c)
 	c.wait(ctx)
 	if c.err != nil {
 		return c.err
@@ -97,7 +97,7 @@ func (n *node) Start(ctx context.Context, a store.Action) (context.Context, func
 	if now.outer == nil {
 		now.err = w.passTimeBefore(ctx, reads(a.Operation))
 	}
-	now.effect = w.applyFault(ctx, &now.action, now.wholeRequest())
+	now.effect = w.applyFaultToCall(ctx, now)
 	if reads(a.Operation) {
 		now.effect.after = false // a read has no effect, so there is no time after it
 	}

@@ -99,6 +99,7 @@ func (c *callbacks) calls(w *clustertest.World, saved []byte) map[string]func(co
 		"Mend":        w.Mend,
 		"Check":       w.Check,
 		"Walk":        func(ctx context.Context) error { return w.Walk(ctx, 10, nil) },
+		"Play":        func(ctx context.Context) error { return w.Play(ctx, onTopicB("produce cut wait heal pause")) },
 		"SetPace":     func(context.Context) error { return w.SetPace(clustertest.Pace{Clock: c.clock, Reads: 3}) },
 		"Request": func(ctx context.Context) error {
 			return w.Request(ctx, clustertest.Action{Cluster: "east"}, func(context.Context) error { c.call(); return nil })

@@ -66,6 +66,10 @@ type World struct {
 	lag          Lag
 	// firstViolation is the error for the first change that violated a property.
 	firstViolation error
+	// player is nil unless a history is played. firstMoveErr is the error of the first move that failed after Play had
+	// returned.
+	player       *player
+	firstMoveErr error
 	// actions are the latest actions; at least the last kept ones stay recorded.
 	actions []Action
 	kept    int
