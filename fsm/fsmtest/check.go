@@ -8,7 +8,7 @@
 //     with invariants of your own. [HistoryOf] and [HistorySeeds] do the same for a native fuzz test.
 //   - [MirrorStates], [MirrorEvents], [HalfStates] and [LinkEvents] are generators of rapid for a single step.
 //
-// internal/docs/USING.md links to examples. For bodies of requests, see the packages linktest and validatetest.
+// [Testing your code] links to examples. For bodies of requests, see the packages linktest and validatetest.
 //
 // # A machine of your own
 //
@@ -30,6 +30,8 @@
 //   - Wrong texts, sources and unmet facts of a verdict. Its code and its next status are compared unless they are empty.
 //   - Whether a server does the duties of a state, stores it, or is safe for concurrent use; see the kits hosttest and
 //     servertest.
+//
+// [Testing your code]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/TESTING.md
 package fsmtest
 
 import (

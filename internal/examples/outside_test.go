@@ -14,8 +14,9 @@ import (
 
 const library = "github.com/clusterlink-go/clusterlink"
 
-// What USING.md and SERVER.md tell a reader to copy, and the tests that they link, must work in a module that can reach
-// neither internal packages nor the repository's files. The quick size compiles them, and the full size runs the tests.
+// What USING.md and SERVER.md tell a reader to copy, and the tests that they and TESTING.md link, must work in a module
+// that can reach neither internal packages nor the repository's files. The quick size compiles them, and the full size
+// runs the tests.
 func TestCopiesWorkInAnOutsideModule(t *testing.T) {
 	t.Run("control plane", func(t *testing.T) {
 		page := read(t, "../docs/USING.md")
@@ -23,7 +24,10 @@ func TestCopiesWorkInAnOutsideModule(t *testing.T) {
 		copied := slices.DeleteFunc(glob(t, "controlplane", []string{"*.go"}), func(file string) bool {
 			return slices.Contains(removed, file)
 		})
-		testOutside(t, append(copied, linkedTests(t, page)...))
+		kits := slices.DeleteFunc(linkedTests(t, read(t, "../docs/TESTING.md")), func(file string) bool {
+			return strings.HasPrefix(file, "server/") // SERVER.md links them too
+		})
+		testOutside(t, slices.Concat(copied, linkedTests(t, page), kits))
 	})
 
 	t.Run("server", func(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
 // failureLog keeps the failure that rapid reports, instead of failing the test.
@@ -39,5 +41,27 @@ func TestThePropertyFindsABrokerThatIgnoresAStatus(t *testing.T) {
 				t.Errorf("the property reports %q, want a failure with %q", failure.text, want)
 			}
 		})
+	}
+}
+
+// The page on testing shows this failure.
+func TestThePropertyFindsAClientThatSkipsPausedTopics(t *testing.T) {
+	if err := flag.Set("rapid.nofailfile", "true"); err != nil {
+		t.Fatal(err)
+	}
+	skipsPausedTopics = true
+	defer func() { skipsPausedTopics = false }()
+
+	var shrunk clustertest.History
+	failure := &failureLog{T: t}
+	rapid.Check(failure, func(t *rapid.T) {
+		shrunk = storetest.Histories().Draw(t, "history") // rapid runs the shrunk failure last
+		checkEvacuate(t, shrunk)
+	})
+	if want := "orders is not writable after Evacuate"; !strings.Contains(failure.text, want) {
+		t.Errorf("the property reports %q, want a failure with %q", failure.text, want)
+	}
+	if len(shrunk) != 1 || shrunk[0].Kind != clustertest.MovePause {
+		t.Errorf("the failure shrinks to %#v, want one pause", shrunk)
 	}
 }
