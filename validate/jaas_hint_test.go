@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -97,5 +98,51 @@ func TestJAASOnLines(t *testing.T) {
 		if !strings.Contains(codesOf(problems), string(ruleJAASMalformed.Code)) {
 			t.Errorf("%q: %v", next, problems)
 		}
+	}
+}
+
+func TestHintsForALoginThatSeemsToLackItsFlag(t *testing.T) {
+	const (
+		plainForm = "Use the form " + plainModuleName + ` required username="KEY" password="SECRET";`
+		semicolon = "Keep only one semicolon"
+		flag      = "Add required after the login module"
+	)
+	for _, tt := range []struct{ mechanism, login, hint string }{
+		{"PLAIN", `username="alice" password="wonder"`, plainForm},
+		{"PLAIN", `required username="alice" password="wonder";`, plainForm},
+		{"PLAIN", `user = alice; password = wonder;`, plainForm},
+		{"PLAIN", `username="${user}" password="{wonder}";`, plainForm},
+		{"PLAIN", `alice:wonder`, plainForm},
+		{"PLAIN", `alice.smith wonder`, plainForm},
+		{"${mechanism}", `username="alice" password="wonder"`, plainForm},
+		{"SCRAM-SHA-512", `username="alice" password="wonder"`, "scram.ScramLoginModule required username="},
+		{"OAUTHBEARER", `clientId="link" clientSecret="wonder";`, "OAuthBearerLoginModule required clientId="},
+
+		{"PLAIN", plainModuleName + ` required username="alice"; password="wonder";`, semicolon},
+		{"PLAIN", plainModuleName + ` required username=alice;password=wonder`, semicolon},
+		{"PLAIN", plainModuleName + ` required username="${user}"; password="${password}";`, semicolon},
+		{"PLAIN", plainModuleName + ` required; username="alice" password="wonder";`, semicolon},
+		{"PLAIN", plainModuleName + `; required username="alice" password="wonder";`, semicolon},
+		{"PLAIN", plainLogin + ";", semicolon},
+
+		{"PLAIN", plainModuleName + ` username="alice" password="won;der=land";`, flag},
+		{"PLAIN", `com.example.Own username="alice";`, flag},
+		{"PLAIN", plainLogin + " " + plainModuleName, flag},
+		{"PLAIN", "KafkaClient { " + plainLogin + " };", "between the braces"},
+	} {
+		t.Run(tt.login, func(t *testing.T) {
+			for _, side := range []string{"", "local."} {
+				request := link.NewCreateRequest(dest("link.mode", "SOURCE",
+					side+"security.protocol", "SASL_SSL", side+"sasl.mechanism", tt.mechanism, side+"sasl.jaas.config", tt.login)...)
+				problems := Create(request, nil)
+				i := slices.IndexFunc(problems, func(p Problem) bool { return p.Code == ruleJAASMalformed.Code })
+				if i < 0 || !strings.Contains(problems[i].Hint, tt.hint) {
+					t.Fatalf("got %+v, want a hint with %q", problems, tt.hint)
+				}
+				if p := problems[i]; strings.Contains(p.Message, "control flag") && tt.hint == semicolon || strings.Contains(p.Message+p.Hint, "wonder") {
+					t.Errorf("got %v with the hint %q", p, p.Hint)
+				}
+			}
+		})
 	}
 }

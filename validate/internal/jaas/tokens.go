@@ -55,6 +55,14 @@ func (t *Tokens) Next() {
 	t.Kind = TokenEnd
 }
 
+// SkipTo reads tokens until one is of this kind, or the text ends.
+func (t *Tokens) SkipTo(kind rune) {
+	t.Next()
+	for t.Kind != kind && t.Kind != TokenEnd {
+		t.Next()
+	}
+}
+
 // number reads digits with at most one point, after an optional minus. A minus without digits is
 // a character.
 func (t *Tokens) number(b byte) {
