@@ -82,6 +82,16 @@ func (l *Login) Value(key string) string {
 	return ""
 }
 
+// Has reports whether the login has an option, even with an empty value.
+func (l *Login) Has(key string) bool {
+	for i := range l.Count {
+		if l.Option(i).Key == key {
+			return true
+		}
+	}
+	return false
+}
+
 // HasPrefix reports whether the key of an option begins with prefix.
 func (l *Login) HasPrefix(prefix string) bool {
 	for i := range l.Count {
