@@ -76,7 +76,7 @@ func (w *scriptWriter) cluster(i *Item) string {
 	case i.LocalCluster != "":
 		return w.word(i.split(i.LocalCluster), notEmpty)
 	case i.context.selectedAt.IsValid() && selected != "" && !strings.HasPrefix(selected, "$"):
-		return quote.Literal(selected)
+		return literalWord(selected)
 	case !w.requiresClusters && !w.allowsClusters:
 		return ""
 	}
@@ -290,11 +290,17 @@ func shellWord(parts []part) string {
 		if p.origin == fromShell {
 			b.WriteString(`"` + p.text + `"`)
 		} else {
-			b.WriteString(quote.Literal(p.text))
+			b.WriteString(literalWord(p.text))
 		}
 	}
 
 	return cmp.Or(b.String(), quote.Literal(""))
+}
+
+// literalWord returns a plain text as one word. It closes the quotes after each escape character, and opens them again. So
+// the script has no control sequence of a terminal, which [textOf] would remove as a colour.
+func literalWord(text string) string {
+	return strings.ReplaceAll(quote.Literal(text), "\x1b", "\x1b''")
 }
 
 // variablePrefix keeps new variables apart from those that every shell has, such as USER.

@@ -195,6 +195,46 @@ func TestWriteReadIsTheIdentity(t *testing.T) {
 	}
 }
 
+func TestWriteKeepsControlSequences(t *testing.T) {
+	pieces := rapid.SampledFrom([]string{"\x1b", "\x1b[", "\x1b]", "\x1b(", "\x1b)", "\x1b[31m", "\x1b\\", "\a", "\u009b", "[", "0", ";", "m", "B", " ", "'", `"`, ",", "\n"})
+	text := rapid.Map(rapid.SliceOfN(pieces, 1, 5), func(list []string) string { return "a" + strings.Join(list, "") })
+	check := func(t rapid.TB, name, address, first, second string) {
+		request := link.NewCreateRequest("link.mode", "DESTINATION", "bootstrap.servers", address, "x.a", first, "x.b", second)
+		i := &Item{Name: name, NameGiven: true, Request: request}
+		for _, f := range []Format{CLI, JSON, CFK} {
+			data, lost, err := Write(i, f)
+			if err != nil {
+				t.Fatal(err)
+			}
+			read := Read("x", data, f)
+			if len(lost) > 0 || len(read) != 1 || !slices.Equal(says(&read[0]), says(i)) {
+				t.Fatalf("%s: wrote %q with the losses %v\nread %q\nwant %q", f, data, lost, says(&read[0]), says(i))
+			}
+		}
+	}
+
+	for name, values := range map[string][2]string{
+		"a colour":                        {"\x1b[31mred\x1b[0m", "b"},
+		"the start of a colour":           {"a\x1b[", "b"},
+		"a title that spans two values":   {"a\x1b]0;", "b\a"},
+		"a character set":                 {"a\x1b(B", "b"},
+		"a colour that hides another one": {"\x1b\x1b[0m[0m", "b"},
+	} {
+		t.Run(name, func(t *testing.T) { check(t, "dr", "east:9092", values[0], values[1]) })
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		check(t, text.Draw(t, "name"), text.Draw(t, "address"), text.Draw(t, "first"), text.Draw(t, "second"))
+	})
+}
+
+func TestAColouredCommandIsRead(t *testing.T) {
+	const command = "\x1b]0;title\a\x1b[32mconfluent\x1b[0m kafka link create dr --config \x1b[33m'acl.sync.ms=5\x1b[0m000'\x1b(B\n"
+	i := Read("x", []byte(command), CLI)[0]
+	if value, _ := i.Request.Value("acl.sync.ms"); i.Name != "dr" || value != "5000" {
+		t.Errorf("link %q has the value %q, want dr and 5000", i.Name, value)
+	}
+}
+
 // TestLocalCluster holds that the cluster which a request goes to is read, and
 // written again, in the formats that have a place for it.
 func TestLocalCluster(t *testing.T) {
