@@ -8,7 +8,9 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// whereabouts tells whether a path still leads to the file that it led to. Changes of the folder are not followed.
+// whereabouts tells whether a path still leads to the file that it led to. Changes of the folder are not followed:
+// later relative paths are matched by name. After mv, or the copy of a folder, a pattern or an unknown file, each file is
+// a guess until the script writes it.
 type whereabouts struct {
 	// visit is 0 in the script's own folder, and has a new number after each other change of the folder. visits counts these.
 	visit, visits int

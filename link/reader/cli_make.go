@@ -14,6 +14,10 @@ import (
 )
 
 // makeRule is a rule of a makefile. Only the recipes of its prerequisites certainly run before its own.
+//
+// So a file that a recipe changes is wholly known in that recipe, and in the rules below that have it as a prerequisite,
+// unless a prerequisite further below changes it. Prerequisites are taken to run in the order of their rules. $(MAKE) and
+// macros are not followed: after one, a file that another rule or a macro changes is not wholly known.
 type makeRule struct {
 	from, to      link.Offset
 	prerequisites []string

@@ -39,7 +39,10 @@ var (
 const allArguments, anyArgument = "00", "?"
 
 // variableUses is what a statement does with variables, besides reading them. A compared value may only switch a branch
-// off, and a command may set a variable whose name it gets, so both are unknown.
+// off, and a command may set a variable whose name it gets, so both are unknown. So is a variable in arithmetic.
+//
+// A test for an empty value is no comparison. A comparison of a copy is one, also in a function. So are grep -q, expr and
+// an unknown program in "if PROGRAM $NAME", if a branch uses the variable.
 type variableUses struct {
 	// named stand without a dollar sign, other than to be assigned or exported. One may be the end of a name.
 	named, compared []string
