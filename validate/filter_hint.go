@@ -81,7 +81,7 @@ func (k *filterKind) unknownMemberHint() string {
 			"and an EXCLUDE for unwanted ones, each with " + k.outline + ". Otherwise remove it."
 	}
 	return "Replace it if it should limit the selection, because without it " + aclsSelectMore +
-		": use one entry for each wanted value, with " + k.outline + ". Otherwise remove it."
+		": there is no EXCLUDE, so use one entry for each wanted value, with " + k.outline + ". Otherwise remove it."
 }
 
 // withEffectOfPrefix completes a hint that offers the values of a field, if PREFIXED makes the filter select more.
@@ -134,11 +134,16 @@ func meantPrefixes(pattern string) []string {
 	if start == "" || start[0] == '!' || looksLikePattern(start, false) {
 		return nil
 	}
-	// In orders.* the point is one of a regular expression, or of the name.
-	if bare, ok := strings.CutSuffix(start, "."); ok && bare != "" {
+
+	// In orders.* the point is one of a regular expression, or of the name. After another separator it is the former.
+	switch bare, hasPoint := strings.CutSuffix(start, "."); {
+	case !hasPoint || bare == "":
+		return []string{start}
+	case strings.TrimRight(bare, "-_.") != bare:
+		return []string{bare}
+	default:
 		return []string{start, bare}
 	}
-	return []string{start}
 }
 
 func usePrefixes(prefixes []string) string {
@@ -153,6 +158,8 @@ func usePrefixes(prefixes []string) string {
 func (f *filterReader) impossibleHint(rule filterRule) string {
 	const separators = ",;| "
 	switch {
+	case rule.Name == "*": // with PREFIXED
+		return f.patternHint(&rule)
 	case strings.ContainsAny(rule.Name, separators):
 		for name := range strings.FieldsFuncSeq(rule.Name, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 			if by := f.excludeOf(item{text: name, begins: rule.Prefixed}); by >= 0 && !rule.Exclude {

@@ -57,6 +57,8 @@ func TestFollowingTheHintsOfFilters(t *testing.T) {
 		{"exception to an EXCLUDE", topics(in("*"), outAll("tmp."), in("tmp.keep")), "filter-dead-include", "remove or narrow entry 2", true, topics(in("*"), outAll("tmp.old."))},
 
 		{"wildcard", topics(in("orders-*")), "filter-name-is-pattern", `Use "orders-" with patternType PREFIXED`, true, topics(inAll("orders-"))},
+		{"expression after a separator", topics(in("orders-.*")), "filter-name-is-pattern", `Use "orders-" with`, true, topics(inAll("orders-"))},
+		{"prefix for all others", topics(in("orders"), outAll("*")), "filter-impossible-name", "Remove the entry", false, topics(in("orders"))},
 		{"wildcard in an EXCLUDE", topics(in("*"), out("tmp.*")), "filter-name-is-pattern", `Use "tmp." or "tmp" with patternType PREFIXED`, false, allButTmp},
 		{"wildcard under a later EXCLUDE", topics(in("tmp.keep*"), outAll("tmp.")), "filter-name-is-pattern", "remove or narrow entry 2", true, topics(inAll("tmp.keep"))},
 		{"expression for all", topics(in(".*")), "filter-name-is-pattern", `Use "*" with patternType LITERAL`, true, topics(in("*"))},
@@ -78,6 +80,7 @@ func TestFollowingTheHintsOfFilters(t *testing.T) {
 		{"second object", topics(in("*")) + topics(outAll("tmp.")), "filter-not-object", "move any entries", true, allButTmp},
 		{"names in place of entries", topics(`"orders"`), "filter-wrong-type", "name, patternType and filterType", false, topics(in("orders"))},
 
+		{"topicTypes without brackets", groups(in("a"), with(in("b"), `"topicTypes":"REMOTE_MIRROR"`)), "filter-wrong-type", `["REMOTE_MIRROR"]`, false, groups(in("a"))},
 		{"topicTypes without effect", groups(with(in("*"), local)), "topic-types-one-way", "Remove topicTypes.", false, groups(in("*"))},
 		{"topicTypes that skip an INCLUDE", groups(in("a"), with(in("b"), remote)), "topic-types-one-way", "remove that entry too", true, groups(in("a"))},
 		{"topicTypes that skip a covered INCLUDE", groups(in("*"), with(in("b"), remote)), "topic-types-one-way", "Remove topicTypes.", false, groups(in("*"))},
