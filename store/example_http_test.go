@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -36,6 +37,9 @@ func serveAPI(mux *http.ServeMux, world *clustertest.World) {
 				Operation: route.Operation, Link: r.PathValue("link_name"), Config: r.PathValue("config_name"),
 				Topic: r.PathValue("mirror_topic_name"), Query: r.URL.Query(), Body: body,
 			})
+			for _, p := range reply.Problems { // the API's answer has no warnings
+				slog.Warn("accepted request", "severity", p.Severity, "problem", p.Error())
+			}
 			w.WriteHeader(reply.Status)
 			w.Write(reply.Body)
 		})
