@@ -2,6 +2,7 @@ package clustertest_test
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // worldForMoves has the link dr, over which west mirrors the topics a and b of east. Each has one record.
@@ -27,7 +29,7 @@ func worldForMoves(t *testing.T, mode string) *clustertest.T {
 
 // describeTopic returns the status of a topic, its end offset, and whether the history's consumers run.
 func describeTopic(t *testing.T, w *clustertest.T, cluster, topic string) string {
-	if _, err := w.World.Writable(t.Context(), cluster, topic); err != nil {
+	if _, err := w.World.Writable(t.Context(), cluster, topic); errors.Is(err, kv.ErrClosed) && strings.Contains(err.Error(), "has crashed") {
 		return "crashed"
 	}
 	status := "ordinary"

@@ -71,6 +71,9 @@ func TestMovesHappenBetweenRequests(t *testing.T) {
 			t.Errorf("request %d, %s: got %s, want %s", i, step.request, got, step.want)
 		}
 	}
+	if want := "(status 504 after its effect)"; !strings.Contains(w.Trace().Text(), want) {
+		t.Errorf("the trace lacks the fault %s", want)
+	}
 	if !slices.Equal(history, given) {
 		t.Errorf("Play has changed its argument to %#v", history)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 // The limits of simulated topics.
@@ -391,14 +392,19 @@ func (w *World) writer(t *topic) uint64 {
 // current returns a running cluster, after an update of its view of the store.
 func (w *World) current(ctx context.Context, cluster string) (*node, error) {
 	n, err := w.node(cluster)
-	if err == nil {
-		err = n.refresh(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	err = n.refresh(ctx)
+	if errors.Is(err, kv.ErrClosed) && n.isDown() {
+		err = fmt.Errorf("clustertest: cluster %q has crashed; call Restart or Mend first: %w", cluster, err)
 	}
 	return n, err
 }
 
 // Writable reports whether producers may write to a topic. There is an error if the
-// topic does not exist, or if the backend fails.
+// topic does not exist, the cluster has crashed, or the backend fails.
 func (w *World) Writable(ctx context.Context, cluster, name string) (bool, error) {
 	w.catchUp()
 	n, err := w.current(ctx, cluster)
