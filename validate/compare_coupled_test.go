@@ -45,6 +45,8 @@ var (
 type comparison struct {
 	both, existing, wanted configLines
 	opts                   validate.CompareOptions
+	// omitsDefaults means that the listing has only the configs that are set, so every secret is hidden.
+	omitsDefaults bool
 	// want has the lists except Hidden, and after "also" the other configs that Changes sends.
 	want string
 }
@@ -53,6 +55,9 @@ func runComparisons(t *testing.T, cases map[string]comparison) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			existing := validate.ListConfigs(c.both.with(c.existing...).request().Configs, c.opts.Edition)
+			if c.omitsDefaults {
+				existing = slices.DeleteFunc(existing, func(d link.LinkConfigData) bool { return d.IsDefault })
+			}
 			d := validate.Compare(existing, c.both.with(c.wanted...).request(), &c.opts)
 
 			lists := slices.DeleteFunc(listsOf(d), func(entry string) bool { return strings.HasPrefix(entry, "hidden ") })
@@ -116,6 +121,10 @@ func TestConfigsWaitForTheModesThatGiveThemAnEffect(t *testing.T) {
 			existing: bothWays, wanted: configLines{"consumer.offset.sync.ms=7000"},
 			want: "set consumer.offset.sync.ms, fixed link.mode",
 		},
+		"two configs that need a new link": {
+			existing: configLines{"cluster.link.prefix=a."}, wanted: bothWays,
+			want: "fixed cluster.link.prefix, fixed link.mode",
+		},
 		"another connection.mode": {
 			wanted: configLines{"connection.mode=INBOUND", "socket.connection.setup.timeout.ms=7000", "client.id=a"},
 			want:   "set client.id, fixed connection.mode, unresolved socket.connection.setup.timeout.ms",
@@ -137,6 +146,10 @@ func TestASyncChangesWithItsOwnFilters(t *testing.T) {
 	runComparisons(t, map[string]comparison{
 		"a start sends no unchanged filters": {both: offsetSync[1:], wanted: offsetSync, want: "set " + enable},
 		"a stop without filters":             {existing: offsetSync[:1], want: "reset " + enable},
+		"the filters of a sync that is off": {
+			wanted: configLines{otherGroup, clamp + "=${X}"},
+			want:   "set " + groupFiltersKey + ", unresolved " + clamp,
+		},
 		"another sync stops": {
 			both: offsetSync, existing: configLines{"acl.sync.enable=true"}, wanted: configLines{otherGroup, clamp + "=${X}"},
 			want: "reset acl.sync.enable, unresolved " + groupFiltersKey + ", unresolved " + clamp,
@@ -197,6 +210,10 @@ func TestReferencesWaitForTheirProviders(t *testing.T) {
 			both: fileProvider, wanted: configLines{class + "=${X}", "client.id=" + fileReference, "acl.sync.ms=7000"},
 			want: "set acl.sync.ms, unresolved client.id, " + waiting,
 		},
+		"a class whose reset waits": {
+			existing: fileProvider, wanted: fileProvider[:1].with("link.mode=SOURCE"),
+			want: "fixed link.mode, " + waiting,
+		},
 		"a hidden reference": {
 			both: fileProvider.with("own.option=" + fileReference), wanted: configLines{class + "=${X}"},
 			want: waiting + ", unresolved own.option",
@@ -237,6 +254,14 @@ func TestChangesSendTheHiddenValuesThatTheyNeed(t *testing.T) {
 			both: fileProvider.with("own.option=1"), wanted: configLines{"client.id=" + fileReference},
 			want: "set client.id, " + providers,
 		},
+		"a reference to new providers": {
+			wanted: fileProvider.with("client.id=" + fileReference), omitsDefaults: true,
+			want: "set client.id, " + providers,
+		},
+		"a new secret has not referred to old providers": {
+			both: bothWays, existing: fileProvider, wanted: configLines{"local.ssl.key.password=h6Wq3j"}, omitsDefaults: true,
+			want: "reset config.providers, reset config.providers.file.class",
+		},
 		"a new address": {
 			both: fileProvider.with(referring), wanted: configLines{"bootstrap.servers=b.example.com:9092"},
 			want: "set bootstrap.servers, " + providers + ", also own.option",
@@ -275,14 +300,14 @@ func TestChangesSendTheHiddenValuesThatTheyNeed(t *testing.T) {
 // A config that the request means by another name keeps its value, and so does what is coupled with it.
 func TestCompareResetsNothingThatIsMisspelt(t *testing.T) {
 	tls := configLines{"security.protocol=SSL"}
-	const kept, heldBack = "unresolved security.protocol", "unresolved security.protocol, unresolved ssl.protocol"
+	const kept, heldBack = "unresolved security.protocol", "unresolved ssl.protocol"
 	runComparisons(t, map[string]comparison{
 		"beside the right name": {both: remoteLogin, wanted: configLines{"sasl.jaas.confg=" + plainLogin}},
 		"two names, the first with another value": {
-			existing: tls, wanted: configLines{"security.protocl=SASL_SSL", "consumer.security.protocol=SSL", "ssl.protocol=TLSv1.2"}, want: heldBack,
+			wanted: configLines{"security.protocl=SSL", "consumer.security.protocol=PLAINTEXT", "ssl.protocol=TLSv1.2"}, want: heldBack,
 		},
 		"two names, the second with another value": {
-			existing: tls, wanted: configLines{"security.protocl=SSL", "consumer.security.protocol=SASL_SSL", "ssl.protocol=TLSv1.2"}, want: heldBack,
+			wanted: configLines{"security.protocl=PLAINTEXT", "consumer.security.protocol=SSL", "ssl.protocol=TLSv1.2"}, want: heldBack,
 		},
 		"a prefix that is a provider's name": {
 			both: configLines{"config.providers=consumer", "config.providers.consumer.class=" + fileClass}, existing: tls,
@@ -309,6 +334,11 @@ func TestCompareBlamesTheChangeThatTheServiceWouldReject(t *testing.T) {
 		"a reset that only the hidden login needs": {
 			both: configLines{"security.protocol=SASL_SSL", "sasl.jaas.config=" + scram}, existing: configLines{"sasl.mechanism=SCRAM-SHA-256", "acl.sync.ms=7000"},
 			want: "reset acl.sync.ms, invalid sasl.mechanism",
+		},
+		"the same with a new protocol": {
+			both: configLines{"sasl.jaas.config=" + scram}, existing: configLines{"sasl.mechanism=SCRAM-SHA-256", "ssl.truststore.type=PEM"},
+			wanted: configLines{"security.protocol=SASL_SSL"},
+			want:   "set security.protocol, reset ssl.truststore.type, invalid sasl.mechanism, also sasl.jaas.config",
 		},
 		"and what waits for that reset": {
 			both: configLines{"security.protocol=SASL_SSL", "sasl.jaas.config=" + scram}, existing: configLines{"sasl.mechanism=SCRAM-SHA-256"},
