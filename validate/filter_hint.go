@@ -23,6 +23,17 @@ func entryText(index int) string { return "entry " + strconv.Itoa(index+1) }
 
 func isExclude(entry *node) bool { return text.EqualFold(entry.member("filterType").text, "EXCLUDE") }
 
+// meantFilterType returns the filterType that an entry has or probably means, or "" if that is unknown.
+func meantFilterType(entry *node) string {
+	given := entry.member("filterType").text
+	for _, valid := range filterTypes {
+		if text.EqualFold(given, valid) { // a right entry needs no search
+			return valid
+		}
+	}
+	return nearest(given, filterTypes)
+}
+
 // excludeOf returns the index of an EXCLUDE that covers all names of x, or -1. It also finds entries that are not read yet.
 func (f *filterReader) excludeOf(x item) int {
 	if f.excluded == nil {
@@ -86,10 +97,13 @@ func (k *filterKind) unknownMemberHint() string {
 
 // withEffectOfPrefix completes a hint that offers the values of a field, if PREFIXED makes the filter select more.
 func (f *filterReader) withEffectOfPrefix(k *field, hint string) string {
-	if f.kind.rules && k.name == "patternType" && !f.inExclude {
-		return hint + " " + prefixSelectsMore
+	switch {
+	case !f.kind.rules || k.name != "patternType" || f.meantType == "EXCLUDE":
+		return hint
+	case f.meantType == "":
+		return hint + " If the entry is an INCLUDE, the filter selects more with PREFIXED: every name with that beginning."
 	}
-	return hint
+	return hint + " " + prefixSelectsMore
 }
 
 // patternHint returns the hint for an entry whose name is a wildcard or a regular expression.

@@ -56,6 +56,11 @@ func TestFollowingTheHintsOfFilters(t *testing.T) {
 		{"only INCLUDE under an EXCLUDE", topics(in("tmp.keep"), outAll("tmp.")), "filter-selects-nothing", "Remove or narrow entry 2", true, topics(in("tmp.keep"))},
 		{"exception to an EXCLUDE", topics(in("*"), outAll("tmp."), in("tmp.keep")), "filter-dead-include", "remove or narrow entry 2", true, topics(in("*"), outAll("tmp.old."))},
 
+		{"PREFIX in a misspelt EXCLUDE", topics(in("*"), entry("PREFIX", "EXCLUDED")("tmp.")), "filter-unknown-value", "Use PREFIXED", false, allButTmp},
+		{"PREFIX in a misspelt INCLUDE", topics(entry("PREFIX", "INCLUDED")("a")), "filter-unknown-value", "With PREFIXED", true, topics(inAll("a"))},
+		{"PREFIX without a filterType", topics(`{"name":"a","patternType":"PREFIX"}`), "filter-unknown-value", "If the entry is an INCLUDE", true, topics(inAll("a"))},
+		{"wildcard in a misspelt EXCLUDE", topics(entry("LITERAL", "INCLUDED")("*"), entry("LITERAL", "EXCLUDED")("tmp.*")), "filter-name-is-pattern", `Use "tmp."`, false, allButTmp},
+
 		{"wildcard", topics(in("orders-*")), "filter-name-is-pattern", `Use "orders-" with patternType PREFIXED`, true, topics(inAll("orders-"))},
 		{"expression after a separator", topics(in("orders-.*")), "filter-name-is-pattern", `Use "orders-" with`, true, topics(inAll("orders-"))},
 		{"prefix for all others", topics(in("orders"), outAll("*")), "filter-impossible-name", "Remove the entry", false, topics(in("orders"))},
