@@ -8,8 +8,8 @@ import (
 
 // cureInbound is the hint for an INBOUND half that is UNAVAILABLE. It has no address and no login that could be wrong.
 const cureInbound = "Check the half on the other cluster, because this half is INBOUND: the other half must exist, have the same " +
-	"cluster_link_id, and be able to connect. If it is missing, create it. If it has another id, promote its mirror topics, " +
-	"delete it and create it again; those topics must then be copied from the start."
+	"cluster_link_id, and be able to connect. If it is missing, create it. If it has another id, delete it and create it " +
+	"again; if that half has mirror topics, promote them there first, and then mirror them again from the start."
 
 // inboundLinks returns whether the listed configs of each link show an INBOUND half. Lists without a link's name can
 // belong to different links, so they all must show that.
@@ -34,4 +34,12 @@ func (x *examiner) cureUnavailable(linkName, usual string) string {
 		return cureInbound + x.nextPlan(linkName)
 	}
 	return usual + x.nextPlan(linkName)
+}
+
+// cureInboundError returns the hint for an INBOUND half that reports an error. usual is the advice for that error.
+func cureInboundError(usual string) string {
+	if usual == "" {
+		return cureInbound
+	}
+	return cureInbound + " The address and the login belong to the other half, so do this there: " + usual
 }

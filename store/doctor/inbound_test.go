@@ -63,3 +63,29 @@ func TestBothCausesOfUnmanagedSource(t *testing.T) {
 		}
 	}
 }
+
+func TestHintsNameTheRightHalf(t *testing.T) {
+	const inbound = `[{"config_name":"connection.mode","config_value":"INBOUND"}]`
+	for _, tc := range []struct{ name, listing, want string }{
+		{"login", `[{"link_name":"dr","state":"UNAVAILABLE","error":"AUTHENTICATION_ERROR"}]`, "belong to the other half, so do this there: Set sasl.jaas.config"},
+		{"address", `[{"link_name":"dr","state":"UNAVAILABLE","error":"BOOTSTRAP_TCP_CONNECTION_FAILED_ERROR"}]`, "belong to the other half, so do this there: Open the network"},
+		{"promotion", `[{"link_name":"dr","state":"UNAVAILABLE"}]`, "if that half has mirror topics, promote them there"},
+		{
+			"lost half", `[{"link_name":"dr","cluster_link_id":"x","link_state":"ACTIVE","tasks":[{"task_name":"ConsumerOffsetSync","state":"IN_ERROR","errors":[{"error_code":"REMOTE_LINK_NOT_FOUND_ERROR"}]}]}]`,
+			"If that half was INBOUND, it gets a new id, so this half must be deleted and created again too",
+		},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			if got := strings.Join(examine(t, tc.listing, inbound), "\n"); !strings.Contains(got, tc.want) {
+				t.Errorf("findings %q, want one with %q", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestUnmanagedSourceWithAName(t *testing.T) {
+	findings := examine(t, `[{"link_name":"dr","state":"UNMANAGED_SOURCE"}]`)
+	if len(findings) != 1 || !strings.HasPrefix(findings[0], "info dr/: the link is the remnant") || strings.Contains(findings[0], "no name") {
+		t.Errorf("findings %q, want only the diagnosis of a remnant that has a name", findings)
+	}
+}
