@@ -39,6 +39,8 @@ func (c *converter) addOperations(all, chosen []*lint.Definition) {
 			c.note(file, o.Start, "the status of a mirror topic is not written: it is unknown or an expression")
 		case o.CreateMirror == nil:
 			c.note(file, o.Start, "the operation "+string(o.Name)+" is not written")
+		case slices.ContainsFunc(o.Findings, func(f link.Finding) bool { return f.Code == "mirror-without-source" }):
+			c.note(file, o.Start, "the mirror topic is not written: source_topic_name is missing in its request")
 		case len(halves) != 1:
 			c.note(file, o.Start, "the mirror topic "+mirrorTopicOf(o).Name+" is not written: the file does not show which definition it belongs to")
 		default:

@@ -58,3 +58,72 @@ func TestTheHintForUnusedFlagsNamesTheirMode(t *testing.T) {
 		})
 	}
 }
+
+func TestABodyWithoutItsSourceIsNeitherPlannedNorConverted(t *testing.T) {
+	const script = "confluent kafka link create dr --cluster lkc-west1 --source-cluster lkc-east1 --source-bootstrap-server east.example.com:9092\n" +
+		"curl -X POST -H 'Content-Type: application/json' https://west.example.com/kafka/v3/clusters/lkc-west1/links/dr/mirrors -d "
+	listed := writeTemporary(t, "listed.json", `[{"link_name":"dr","source_cluster":"lkc-east1","state":"ACTIVE"}]
+[{"link_name":"dr","mirror_topic_name":"orders","source_topic_name":"orders","mirror_status":"ACTIVE"}]`)
+	for _, c := range []struct {
+		name, body string
+		isInvalid  bool
+	}{
+		{"only the mirror topic", `'{"mirror_topic_name":"users"}'`, true},
+		{"an existing topic", `'{"mirror_topic_name":"orders"}'`, true},
+		{"no name", `'{}'`, true},
+		{"empty", `'{"source_topic_name":""}'`, true},
+		{"misspelt", `'{"sourceTopicName":"users"}'`, true},
+		{"a variable as the source", `"{\"source_topic_name\":\"$T\"}"`, false},
+		{"an unread file", "@missing.json", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			file := writeTemporary(t, "s.sh", script+c.body+"\n")
+			for _, args := range [][]string{
+				{"plan", "--to", file, "--cluster", "lkc-west1", listed},
+				{"doctor", "--wanted", file, "--cluster", "lkc-west1", listed},
+				{"convert", "--to", "cfk", file},
+			} {
+				code, out, errs := call(args...)
+				if strings.Contains(out+errs, "source_topic_name is missing") != c.isInvalid || strings.Contains(out, "create the mirror topic") {
+					t.Errorf("%s: want no step, and a report of the missing source: %t\n%s%s", args[0], c.isInvalid, out, errs)
+				}
+				if args[0] == "convert" && strings.Contains(out, "users") || args[0] != "convert" && code != invalidIf(c.isInvalid) {
+					t.Errorf("%s exits with %d, or writes the topic:\n%s%s", args[0], code, out, errs)
+				}
+			}
+
+			if _, out, _ := call("check", file); strings.Count(out, "[mirror-without-source]") > 1 {
+				t.Errorf("check reports the missing source twice:\n%s", out)
+			}
+			if code, _, errs := call("plan", "--to", file, "--cluster", "lkc-west1", "--topic", "orders", listed); c.name == "only the mirror topic" && code != exitOK {
+				t.Errorf("a plan for another topic exits with %d:\n%s", code, errs)
+			}
+		})
+	}
+}
+
+func TestPlanWarnsOfALinkWithoutItsOtherCluster(t *testing.T) {
+	const remote = "--remote-cluster lkc-east1 --remote-bootstrap-server east.example.com:9092"
+	listed := writeTemporary(t, "listed.json", "[]")
+	for _, c := range []struct {
+		name, flags             string
+		wantMode, wantNoAddress bool
+	}{
+		{"the mode is forgotten", remote, true, true},
+		{"the mode of an INBOUND half is forgotten", "--remote-cluster lkc-east1 --config connection.mode=INBOUND", true, false},
+		{"the address is forgotten", "--source-cluster lkc-east1", false, true},
+		{"complete", remote + " --config link.mode=BIDIRECTIONAL", false, false},
+		{"INBOUND", "--source-cluster lkc-east1 --config connection.mode=INBOUND", false, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			file := writeTemporary(t, "s.sh", "confluent kafka link create dr --cluster lkc-west1 "+c.flags+"\n")
+			code, out, errs := call("plan", "--to", file, "--cluster", "lkc-west1", listed)
+			if code != exitOK || !strings.Contains(out, "create the link") {
+				t.Errorf("exit code %d, want 0 and the step:\n%s%s", code, out, errs)
+			}
+			if strings.Contains(errs, "Set link.mode=BIDIRECTIONAL") != c.wantMode || strings.Contains(errs, "without bootstrap.servers") != c.wantNoAddress {
+				t.Errorf("want a warning about the mode: %t, about the address: %t\n%s", c.wantMode, c.wantNoAddress, errs)
+			}
+		})
+	}
+}
