@@ -122,8 +122,8 @@ func (c *configComparison) withheldKeys() []string {
 	}
 
 	maps.DeleteFunc(names, func(name string, _ bool) bool {
-		_, known := link.LookupKey(name)
-		return !known && !isProviderConfig(name) || c.isFilledIn(name) || c.unlisted[name]
+		key, known := keyOrZero(name)
+		return !known && !isProviderConfig(name) || key.Category == link.CategoryInternal || c.isFilledIn(name) || c.unlisted[name]
 	})
 	return slices.CompactFunc(slices.Sorted(maps.Keys(names)), func(a, b string) bool { return isProviderConfig(a) && isProviderConfig(b) })
 }

@@ -192,6 +192,10 @@ func TestProvidersWaitForTheirUsers(t *testing.T) {
 			want: reset + ", unresolved local.ssl.protocol",
 		},
 		"nor an unknown key": {existing: fileProvider, wanted: configLines{"own.option=" + fileReference}, want: reset + ", unresolved own.option"},
+		"nor a config of the service": {
+			existing: fileProvider, wanted: configLines{storedSecretKey + "=" + fileReference},
+			want: reset + ", unresolved " + storedSecretKey,
+		},
 		"nor a secret from before them": {
 			both: keystoreFile, existing: configLines{"ssl.keystore.password=h6Wq3j"}, wanted: fileProvider,
 			want: "set config.providers, set config.providers.file.class, invalid ssl.keystore.password",

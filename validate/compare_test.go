@@ -51,6 +51,7 @@ func listsOf(d *validate.Difference) []string {
 const (
 	groupFiltersKey = "consumer.offset.group.filters"
 	jitterKey       = "sasl.login.refresh.window.jitter"
+	storedSecretKey = "config.providers.clusterlink.param.encrypted.secret.token"
 	plainLogin      = `org.apache.kafka.common.security.plain.PlainLoginModule required username="u" password="pear-tree";`
 )
 
@@ -106,7 +107,7 @@ func TestCompare(t *testing.T) {
 		{name: "filters that are the word null", wanted: pairs{groupFiltersKey, "null"}, want: "invalid " + groupFiltersKey},
 		{name: "such filters on the link", existing: pairs{groupFiltersKey, "null"}, want: "reset " + groupFiltersKey},
 		{name: "an unknown key whose value is listed", existing: pairs{"my.key", "a"}, wanted: pairs{"my.key", "a"}},
-		{name: "a secret that the service has stored", existing: pairs{"config.providers.clusterlink.param.encrypted.secret.ssl.key.password", ""}},
+		{name: "a secret that the service has stored", existing: pairs{storedSecretKey, ""}},
 		{name: "a provider of the service", existing: pairs{"config.providers.clusterlink.class", "a.Provider"}},
 		{name: "a default that is spelled out", wanted: pairs{"link.mode", "DESTINATION", "acl.sync.ms", "5000"}},
 		{name: "a default that is set", existing: pairs{"link.mode", "DESTINATION", "acl.sync.ms", "5000"}},
