@@ -162,8 +162,11 @@ func (m *Machine) stepByFacts(s wholeState, e Event, f Facts) (next wholeState, 
 // stepLink is [StepLink] for the table of the machine.
 func (m *Machine) stepLink(s HalfState, e LinkEvent) (HalfState, Verdict) {
 	s, v := stepLinkBy(m.table, m.State(), s, e)
+	if v.Verdict != Accept || linkState(s) == v.To {
+		return s, v
+	}
 
-	// A row of an extension may lead elsewhere than its event does.
+	// A row of an extension leads elsewhere than its event does.
 	named, isShown := namedHalves[v.To]
 	switch {
 	case v.To == linkAbsent:
