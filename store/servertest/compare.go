@@ -29,8 +29,9 @@ type comparison struct {
 	secrets []string
 	// ids maps the model's link ids to the system's.
 	ids map[string]string
-	// racedFailures is the map of the model.
-	racedFailures map[thing]bool
+	// racedFailures and mayAutoCreateCycle are those of the model.
+	racedFailures      map[thing]bool
+	mayAutoCreateCycle func(link thing) bool
 }
 
 func newComparison(o *Options) *comparison {
@@ -169,6 +170,10 @@ func (c *comparison) values(at place, want, got any) *mismatch {
 			break
 		}
 		if c.noConfigSync && want["task_name"] == string(link.TaskTopicConfigsSync) {
+			return nil
+		}
+		createsTopics := want["task_name"] == string(link.TaskAutoCreateMirror) && want["state"] != string(link.TaskNotConfigured)
+		if createsTopics && c.mayAutoCreateCycle(thing{cluster: at.cluster, link: at.text("link_name")}) {
 			return nil
 		}
 		keys := slices.Sorted(maps.Keys(want))

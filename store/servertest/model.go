@@ -30,6 +30,11 @@ type model struct {
 	// racedFailures has the mirror topics whose deleted source a task has created again. Each failed for the source's
 	// absence or for its new id, whichever was noticed first.
 	racedFailures map[thing]bool
+	// copiedWithoutOffsets has the mirror topics that went on copying while their offset sync lacked the other half.
+	// openOffsets has the names of those that were then failed over, and of their sources. A system may commit the offsets
+	// that it has read last, as a host does, and the longer log may let it commit higher ones than the model has.
+	copiedWithoutOffsets map[thing]bool
+	openOffsets          map[string]bool
 }
 
 // thing is a link, or a mirror topic of a link.
@@ -45,7 +50,7 @@ func (m *model) Reset(context.Context) error {
 	*m = model{
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
-		racedFailures: map[thing]bool{},
+		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -69,6 +74,11 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 	if e.Name == string(fsm.EventCreate) { // the simulator has made the topic already
 		from = fsm.State(fsm.Absent)
 		delete(m.racedFailures, at)
+		delete(m.copiedWithoutOffsets, at)
+	}
+	if e.Name == string(fsm.EventFailover) && m.copiedWithoutOffsets[at] {
+		m.openOffsets[at.topic] = true
+		m.openOffsets[m.mirrors[at].SourceTopic] = true
 	}
 	switch {
 	case e.Topic != "" && e.NewMirror != nil:
@@ -138,7 +148,28 @@ func (m *model) Settle(ctx context.Context) error {
 			m.racedFailures[at] = true
 		}
 	}
+
+	offsetSync := slices.Index(link.TaskNames(), link.TaskConsumerOffsetSync)
+	for at, mirror := range m.mirrors {
+		l := m.links[thing{cluster: at.cluster, link: at.link}]
+		if fsm.Fetching(mirror.State.Status) && l.Tasks[offsetSync].Error == link.TaskRemoteLinkNotFound {
+			m.copiedWithoutOffsets[at] = true
+		}
+	}
 	return err
+}
+
+// mayAutoCreateCycle reports whether the other cluster mirrors a deleted topic of this one, under a name that a link would
+// mirror back to the deleted name. That creation is rejected. The model's task skips the topic, and a host's shows an error.
+func (m *model) mayAutoCreateCycle(at thing) bool {
+	l := m.links[at]
+	for other, mirror := range m.mirrors {
+		isCycle := other.cluster != at.cluster && mirror.LinkID != l.ID && mirror.SourceTopic == l.Prefix+mirror.Topic
+		if isCycle && !fsm.Writable(mirror.State.Status) && m.world.EndOffsets(at.cluster, mirror.SourceTopic) == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // hasSource reports whether the other cluster has a topic with the name of a mirror topic's source.
