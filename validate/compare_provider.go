@@ -41,19 +41,22 @@ func (c *configComparison) withoutReferences(name, value string) string {
 // hasProvider reports whether the link is to have a provider. The existing list is a secret, so a class stands for it.
 func (c *configComparison) hasProvider(name string) bool {
 	if c.opts.Partial && c.wanted[keyNames[kProviders]] == nil {
-		class := c.existing["config.providers."+name+".class"]
-		return class != nil && isSet(class)
+		return c.linkHas(keyNames[kProviders]) && c.linkHas("config.providers."+name+".class")
 	}
 	return c.providers[name]
+}
+
+// linkHas reports whether a request has set a config of the existing link.
+func (c *configComparison) linkHas(name string) bool {
+	return c.existing[name] != nil && isSet(c.existing[name])
 }
 
 // mayUseProviders reports whether the wanted or the existing value of a config may refer to a provider. Any secret of a
 // link with providers may.
 func (c *configComparison) mayUseProviders(name string) bool {
-	has := func(name string) bool { return c.existing[name] != nil && isSet(c.existing[name]) }
 	value, readable := c.existingValue(name)
-	isHiddenSecret := !readable && connectionPartOf(name).name != "" && has(name)
-	return c.wantsReference(name) || providerReference.MatchString(value) || isHiddenSecret && has(keyNames[kProviders])
+	isHiddenSecret := !readable && connectionPartOf(name).name != "" && c.linkHas(name)
+	return c.wantsReference(name) || providerReference.MatchString(value) || isHiddenSecret && c.linkHas(keyNames[kProviders])
 }
 
 // holdsProvidersBack reports whether the providers must stay while a config keeps its value. The wanted value of a secret
