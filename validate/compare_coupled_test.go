@@ -79,6 +79,10 @@ func TestThePartsOfAConnectionChangeTogether(t *testing.T) {
 			both: localLogin, wanted: configLines{"local.security.protocol=${X}", "ssl.protocol=TLSv1.2"},
 			want: "set ssl.protocol, unresolved local.security.protocol",
 		},
+		"they don't wait for other configs": {
+			wanted: configLines{"client.id=${X}", "ssl.protocol=TLSv1.2"},
+			want:   "set ssl.protocol, unresolved client.id",
+		},
 		"a secret waits for its own login": {
 			both: remoteLogin, wanted: configLines{"sasl.mechanism=${X}"},
 			want: "unresolved sasl.jaas.config, unresolved sasl.mechanism",
@@ -128,6 +132,10 @@ func TestConfigsWaitForTheModesThatGiveThemAnEffect(t *testing.T) {
 		"another connection.mode": {
 			wanted: configLines{"connection.mode=INBOUND", "socket.connection.setup.timeout.ms=7000", "client.id=a"},
 			want:   "set client.id, fixed connection.mode, unresolved socket.connection.setup.timeout.ms",
+		},
+		"a new INBOUND half lacks no address": {
+			existing: configLines{"bootstrap.servers=a.example.com:9092"}, wanted: configLines{"connection.mode=INBOUND"},
+			want: "fixed connection.mode, unresolved bootstrap.servers",
 		},
 		"an unknown mode of the other half": {
 			both: bothWays, wanted: configLines{"remote.link.connection.mode=${X}", "local.security.protocol=SSL", "security.protocol=SSL"},
@@ -217,6 +225,11 @@ func TestReferencesWaitForTheirProviders(t *testing.T) {
 		"a class whose reset waits": {
 			existing: fileProvider, wanted: fileProvider[:1].with("link.mode=SOURCE"),
 			want: "fixed link.mode, " + waiting,
+		},
+		"an unknown parameter": {both: fileProvider, wanted: configLines{"config.providers.file.param.token=${X}"}, want: waiting + ", unresolved config.providers.file.param.token"},
+		"an unwanted parameter": {
+			both: fileProvider, existing: configLines{"config.providers.file.param.token=a"},
+			want: "reset config.providers.file.param.token, also config.providers, also " + class,
 		},
 		"a hidden reference": {
 			both: fileProvider.with("own.option=" + fileReference), wanted: configLines{class + "=${X}"},
