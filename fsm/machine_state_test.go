@@ -217,6 +217,29 @@ func TestFactsDoNotOverruleTheDisplayedStateOfALink(t *testing.T) {
 	}
 }
 
+// A new event changes only the status. If it stays in its state or leads to a new one, the half is as it was.
+func TestANewEventKeepsTheHalfOfALink(t *testing.T) {
+	const review fsm.Event = "review"
+	for _, c := range []struct {
+		from, to fsm.State
+		half     fsm.HalfState
+		facts    fsm.Facts
+	}{
+		{"ABSENT", "ABSENT", fsm.HalfState{Paused: true, Since: time.Unix(1, 0)}, 0},
+		{"FAILED", "IN_REVIEW", fsm.HalfState{Health: fsm.Failed, Paused: true}, fsm.RemoteDown},
+		{"ACTIVE", "IN_REVIEW", fsm.HalfState{Health: fsm.Healthy}, fsm.RemoteDown},
+	} {
+		table := fsm.Link().Extend(fsm.Extension{Rows: []fsm.Row{{From: c.from, On: review, Outcome: fsm.Outcome{To: c.to}}}})
+		m, err := fsm.NewLinkMachineBy(table, c.from, c.half, fsm.Hooks{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := m.Fire(t.Context(), review, c.facts); err != nil || m.State() != c.to || m.HalfState() != c.half {
+			t.Errorf("from %s with %+v: got %s with %+v, %v", c.from, c.half, m.State(), m.HalfState(), err)
+		}
+	}
+}
+
 func TestHooksSeeTheWholeState(t *testing.T) {
 	var m *fsm.Machine
 	var verbs []fsm.Underway

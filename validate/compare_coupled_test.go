@@ -373,5 +373,48 @@ func TestCompareBlamesTheChangeThatTheServiceWouldReject(t *testing.T) {
 			wanted: configLines{"security.protocol=SASL_SSL", "local.security.protocol=SASL_SSL"},
 			want:   "unresolved local.security.protocol, unresolved security.protocol, invalid local.sasl.jaas.config, invalid sasl.jaas.config",
 		},
+		"two causes, although one alone has another problem with that key": {
+			both:   configLines{"ssl.keystore.key=abc"},
+			wanted: configLines{"security.protocol=SSL", "ssl.keystore.certificate.chain=abc"},
+			want:   "unresolved ssl.keystore.key, invalid security.protocol, invalid ssl.keystore.certificate.chain",
+		},
 	})
+}
+
+// Both connections get a keystore without a password, one by a new protocol and one by a reset. Each is reported as if
+// it were the only one.
+func TestEachInvalidChangeHasItsOwnReason(t *testing.T) {
+	for one, other := range map[string]string{"": "local.", "local.": ""} {
+		both := bothWays.with(one+"ssl.keystore.location=/etc/a.jks", other+"ssl.keystore.location=/etc/b.jks", other+"security.protocol=SSL")
+		protocol, password := one+"security.protocol=SSL", other+"ssl.keystore.password=h6Wq3j"
+		existing := validate.ListConfigs(both.with(password).request().Configs, link.Edition{})
+		reasonsFor := func(wanted ...string) (reasons []string) {
+			for _, p := range validate.Compare(existing, both.with(wanted...).request(), nil).Invalid {
+				reasons = append(reasons, p.Key+": "+p.Message)
+			}
+			return reasons
+		}
+
+		want := slices.Concat(reasonsFor(protocol, password), reasonsFor())
+		slices.Sort(want)
+		if got := reasonsFor(protocol); len(want) != 2 || !slices.Equal(got, want) {
+			t.Errorf("got  %q\nwant %q", got, want)
+		}
+	}
+}
+
+// The filters of a sync that stays on name the config that the user must resolve, also if its switch is rewritten.
+func TestTheFiltersOfARunningSyncNameWhatHoldsThemBack(t *testing.T) {
+	const enable, filters, prefix = "auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters", "cluster.link.prefix"
+	topic := func(name string) string {
+		return filters + `={"topicFilters":[{"name":"` + name + `","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+	}
+	running := fileProvider.with(enable+"=true", topic("a"))
+	existing := validate.ListConfigs(running.request().Configs, link.Edition{})
+	for _, value := range []string{"true", fileReference} {
+		d := validate.Compare(existing, fileProvider.with(enable+"="+value, topic("b"), prefix+"=${X}").request(), nil)
+		if got := d.WaitsFor[filters]; got != prefix {
+			t.Errorf("with the switch %s, the filters wait for %q, want %q", value, got, prefix)
+		}
+	}
 }
