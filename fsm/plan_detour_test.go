@@ -55,3 +55,20 @@ func TestAPlanGoesOnAfterATruncationAsForAMirrorTopic(t *testing.T) {
 		t.Errorf("the plan is %q, and after the truncation %q, %v", brief(whole), brief(rest), err)
 	}
 }
+
+// A topic that had FAILED is deleted anyway, so it need not finish its failover first.
+func TestAPlanHasNoNeedlessWaitBeforeADeletion(t *testing.T) {
+	from := fsm.TopicPair{
+		Local: fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.FailingOver, Attempt: 3, Error: link.MirrorIllegalState},
+		Peer:  fsm.MirrorState{Status: link.MirrorPendingMirror, Verb: fsm.ReversingToPause, Sequence: 2, Attempt: 3},
+	}
+	steps, err := fsm.Plan(from, fsm.GoalMirror, fsm.Conditions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	drains := slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return s.Event == fsm.EventDrained })
+	if drains || len(steps) != 3 {
+		t.Errorf("got %q, want a deletion, the end of the peer's reversal, and a creation", brief(steps))
+	}
+}
