@@ -204,6 +204,9 @@ func TestProvidersWaitForTheirUsers(t *testing.T) {
 			existing: fileProvider, wanted: configLines{storedSecretKey + "=" + fileReference},
 			want: reset + ", unresolved " + storedSecretKey,
 		},
+		"nor a secret outside the connections": {
+			existing: fileProvider, wanted: configLines{"dest.cluster.i=lkc-a1b2c3"}, want: reset,
+		},
 		"nor a secret from before them": {
 			both: keystoreFile, existing: configLines{"ssl.keystore.password=h6Wq3j"}, wanted: fileProvider,
 			want: "set config.providers, set config.providers.file.class, invalid ssl.keystore.password",
@@ -372,6 +375,10 @@ func TestCompareBlamesTheChangeThatTheServiceWouldReject(t *testing.T) {
 			both:   bothWays.with("sasl.jaas.config="+plainLogin, "local.sasl.jaas.config="+plainLogin),
 			wanted: configLines{"security.protocol=SASL_SSL", "local.security.protocol=SASL_SSL"},
 			want:   "unresolved local.security.protocol, unresolved security.protocol, invalid local.sasl.jaas.config, invalid sasl.jaas.config",
+		},
+		"a misspelt mode, with which the local connection may be used": {
+			wanted: configLines{"link.mod=DESTINATION", "local.security.protocol=SSL", "local.ssl.keystore.location=/etc/a.jks"},
+			want:   "set local.security.protocol, set local.ssl.keystore.location, invalid link.mod",
 		},
 		"two causes, although one alone has another problem with that key": {
 			both:   configLines{"ssl.keystore.key=abc"},
