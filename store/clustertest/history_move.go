@@ -17,7 +17,11 @@ import (
 // makeMoves makes moves that await no request.
 func (p *player) makeMoves(ctx context.Context, h History) error {
 	for _, m := range h {
-		if err := cmp.Or(ctx.Err(), p.makeMove(ctx, m)); err != nil {
+		err := ctx.Err()
+		if err == nil {
+			err = p.makeMove(ctx, m)
+		}
+		if err != nil {
 			return fmt.Errorf("clustertest: move %s: %w", m.literal(), err)
 		}
 	}
@@ -79,13 +83,8 @@ func (t *target) isMirrorOf(other *target) bool {
 // targets lists the mirror topics whose other cluster is in the world, in the order of [Move].Topic.
 func (p *player) targets(ctx context.Context) ([]*target, error) {
 	w := p.w
-	for _, n := range w.allNodes() {
-		if n.isDown() {
-			continue // nothing has changed since its crash
-		}
-		if err := n.refresh(ctx); err != nil {
-			return nil, err
-		}
+	if err := w.refreshRunning(ctx); err != nil {
+		return nil, err
 	}
 
 	w.mu.Lock()
