@@ -253,10 +253,14 @@ func ifDefault(c *link.Config) string {
 var requestFlags = regexp.MustCompile(`^--(?:create|link|link-name|config|config-file|cluster|cluster-id|dry-run|no-validate|` +
 	`validate-only|exclude-validate-link|(?:source|destination|remote|local)-.*|.*-filters-json(?:-file)?)$`)
 
+// modeFlags matches the flags that become a part of an item only if its link.mode is known: the mode decides which
+// cluster they describe.
+var modeFlags = regexp.MustCompile(`^--(?:source|destination|remote|local)-(?:cluster|api)`)
+
 // unconsumed names the flags and fields of the input that have no effect on the item, unless the written one has them too.
 func (i *Item) unconsumed(written *Item) (names []string) {
 	for _, flag := range i.flags {
-		if !requestFlags.MatchString(flag) {
+		if !requestFlags.MatchString(flag) || !i.Request.Mode().Known() && modeFlags.MatchString(flag) {
 			names = append(names, "the flag "+flag)
 		}
 	}

@@ -145,6 +145,12 @@ func TestUnconsumedInputIsALoss(t *testing.T) {
 		}},
 		{"module again", Terraform, Terraform, block, []string{"count"}},
 		{"flag", CLI, CLI, "confluent kafka link create a --source-cluster west --environment env-1", []string{"the flag --environment"}},
+		{
+			"flags that depend on a mode in a variable", CLI, CLI,
+			"confluent kafka link create a --source-cluster west --source-bootstrap-server west:9092 --source-api-key K --source-api-secret S --config link.mode=$MODE",
+			[]string{"the flag --source-api-key", "the flag --source-api-secret", "the flag --source-cluster"},
+		},
+		{"the same with a known mode", CLI, CLI, "confluent kafka link create a --source-cluster west --source-api-key K --source-api-secret S --config link.mode=DESTINATION", nil},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			item := &Read("f", []byte(test.text), test.from)[0]
