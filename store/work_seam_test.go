@@ -3,6 +3,7 @@ package store_test
 import (
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
@@ -23,6 +24,24 @@ func TestAutoCreateSkipsEchoes(t *testing.T) {
 			c.edit(s)
 			wantErrorIs(t, s.seam().AutoCreateMirror(t.Context(), s.link(), "T"), c.want)
 			wantValue(t, "created", s.mirror().Status == link.MirrorActive, c.want == nil)
+		})
+	}
+}
+
+// A source topic that auto-create skips is no reason for an error, whichever link has its name here.
+func TestAutoCreateOfANameThatAnotherLinkHas(t *testing.T) {
+	for status, want := range map[link.MirrorStatus]error{fsm.Regular: store.ErrTopicExists, link.MirrorActive: hostcall.ErrEcho} {
+		runScripted(t, string(status), func(t *testing.T, s *scripted) {
+			oneWay := link.NewCreateRequest("bootstrap.servers", "b:9092")
+			oneWay.SourceClusterID = "b"
+			s.must(s.cluster.CreateLink(t.Context(), "M", oneWay, nil))
+			s.must(s.cluster.CreateMirror(t.Context(), "M", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil))
+
+			s.peer.Topic.Status = status
+			wantErrorIs(t, s.seam().AutoCreateMirror(t.Context(), s.link(), "T"), want)
+			m, err := s.cluster.FindMirror(t.Context(), "T")
+			wantErrorIs(t, err, nil)
+			wantValue(t, "the link of the topic", m.Link, "M")
 		})
 	}
 }
