@@ -315,6 +315,11 @@ func (b *broker) ACLs(ctx context.Context, remote *store.Link) (acls []validate.
 
 func (b *broker) AlterACLs(ctx context.Context, create, remove []validate.ACL) error {
 	return b.write(ctx, func() {
-		b.acls = slices.DeleteFunc(append(b.acls, create...), func(a validate.ACL) bool { return slices.Contains(remove, a) })
+		for _, a := range create {
+			if !slices.Contains(b.acls, a) { // two links may create an ACL at the same time
+				b.acls = append(b.acls, a)
+			}
+		}
+		b.acls = slices.DeleteFunc(b.acls, func(a validate.ACL) bool { return slices.Contains(remove, a) })
 	})
 }
