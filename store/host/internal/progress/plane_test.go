@@ -94,6 +94,7 @@ func (p *process) noteEvidence(m *store.Mirror, mirror, source *content) {
 
 func (p *process) checkRound(ctx context.Context, r *fakeplane.Round) error {
 	p.noteRound(r)
+	ctx = withCallersDeadline(ctx)
 	if err := r.CheckSource(ctx); err != nil || p.Server == bareServer {
 		return err
 	}

@@ -225,14 +225,35 @@ func (p *process) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		rev, err = p.store.Commit(ctx, t)
 	}
 	lost := p.travel(ctx) != nil
-	tooLate := errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(began) >= 250*time.Millisecond // see Options.Changed
-	if fate == 2 || tooLate || p.mayLoseAnswers() {
+	if fate == 2 || isAnswerTooLate(ctx, began) || p.mayLoseAnswers() {
 		p.store.excuse(rev)
 	}
 	if lost || fate == 1 || fate == 2 {
 		return 0, kv.ErrUnknownOutcome
 	}
 	return rev, err
+}
+
+type callersDeadlineKey struct{}
+
+// withCallersDeadline repeats the deadline of ctx as a value. The context of a batch has its first caller's values, but
+// no deadline: the store cancels it when all its callers have given up.
+func withCallersDeadline(ctx context.Context) context.Context {
+	deadline, limited := ctx.Deadline()
+	if !limited {
+		return ctx
+	}
+	return context.WithValue(ctx, callersDeadlineKey{}, deadline)
+}
+
+// isAnswerTooLate reports whether a commit has outlasted its caller's deadline for so long that Options.Changed may miss it.
+func isAnswerTooLate(ctx context.Context, began time.Time) bool {
+	const grace = 250 * time.Millisecond
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return time.Since(began) >= grace
+	}
+	deadline, limited := ctx.Value(callersDeadlineKey{}).(time.Time)
+	return limited && ctx.Err() != nil && time.Since(deadline) >= grace
 }
 
 // commitLate is a commit that arrives after its caller has given up.
