@@ -28,7 +28,7 @@ func TestAutoCreateSkipsEchoes(t *testing.T) {
 	}
 }
 
-// A source topic that auto-create skips is no reason for an error, whichever link has its name here.
+// If a mirror topic of another link has the name, auto-create skips an echo, and rejects an ordinary source topic.
 func TestAutoCreateOfANameThatAnotherLinkHas(t *testing.T) {
 	for status, want := range map[link.MirrorStatus]error{fsm.Regular: store.ErrTopicExists, link.MirrorActive: hostcall.ErrEcho} {
 		runScripted(t, string(status), func(t *testing.T, s *scripted) {
