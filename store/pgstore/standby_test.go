@@ -3,6 +3,7 @@ package pgstore_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"sync"
@@ -47,8 +48,28 @@ func loseStandby(t *testing.T, admin *pgxpool.Pool) (answer func()) {
 	answer = sync.OnceFunc(func() { configure(t, admin, "synchronous_standby_names", "") })
 	t.Cleanup(answer)
 	configure(t, admin, "synchronous_standby_names", "standby")
-	execute(t, admin, "checkpoint") // its process decides whether commits wait
+	// The checkpointer decides whether commits wait, and it may get the setting later than the sessions.
+	eventually(t, "commits wait for the standby", func() bool { return commitWaits(t, admin) })
 	return answer
+}
+
+// commitWaits reports whether a commit of its own waits for a standby. It ends that wait.
+func commitWaits(t *testing.T, admin *pgxpool.Pool) (waits bool) {
+	conn, err := pgconn.Connect(t.Context(), admin.Config().ConnString())
+	must(t, err)
+	defer conn.Close(context.Background())
+	cancelWait := fmt.Sprintf("select count(pg_cancel_backend(pid)) from pg_stat_activity where pid = %d and wait_event = 'SyncRep'", conn.PID())
+
+	ended := make(chan error, 1)
+	go func() {
+		ended <- conn.Exec(t.Context(), "set synchronous_commit = on; select pg_logical_emit_message(true, 'test', '')").Close()
+	}()
+	eventually(t, "the commit ends", func() bool {
+		waits = waits || number(t, admin, cancelWait) > 0
+		return len(ended) > 0
+	})
+	must(t, <-ended)
+	return waits
 }
 
 // A server that is asked to cancel a commit stops waiting for the standby, and shows what only the primary has.
