@@ -26,7 +26,7 @@ const (
 	forTopic                       // [Copier.Topic]
 	forDescriptions                // Describe of [ownSource]
 	forReads                       // Read of [ownSource]
-	forSpans                       // a whole [servedLog.read], which makes up to three calls of the log
+	forSpans                       // a whole [ownSource.readSpan], which makes up to three calls of the log
 )
 
 // callKey is the same for a call and its repetitions.

@@ -156,18 +156,43 @@ func (s ownSource) readTopic(ctx context.Context, rd *servedRead, first int) {
 			continue
 		}
 
-		r, err := catchPanic(ctx, s.Copier, func() (*reading, error) { return log.read(ctx, &span, min(span.MaxBytes, room)) })
-		switch {
-		case errors.Is(err, errStillRunning), ctx.Err() != nil:
-			continue
-		case err != nil:
-			r = &reading{err: err}
-		}
-		if isOver := s.addOrKeep(ctx, rd, first+i, span, r); isOver && r != nil {
+		if isLate := s.readSpan(ctx, rd, &log, first+i, span, room); isLate {
 			s.readers.notify(span.Topic)
 			return
 		}
 	}
+}
+
+// readSpan reads one span for the answer. The result is true if the answer has gone, and a reading is kept for the next
+// request.
+func (s ownSource) readSpan(ctx context.Context, rd *servedRead, log *servedLog, index int, span Span, room int) (isLate bool) {
+	// A slow reading of this span is kept for a later request, so a second one would only load a busy log further. The
+	// age of the whole reading counts, because its current call of the log may have only just begun. It counts as running
+	// until it is kept, so another request finds it either running or kept.
+	if log.readTerm == span.Leader.Term {
+		key := span.callKey()
+		key.purpose = forSpans
+		whole := log.calls.begin(key)
+		if whole == nil {
+			return false
+		}
+		defer log.calls.end(whole, false)
+
+		if r := s.late.take(span); r != nil {
+			return s.addOrKeep(ctx, rd, index, span, r)
+		}
+	}
+
+	r, err := catchPanic(ctx, s.Copier, func() (*reading, error) { return log.read(ctx, &span, min(span.MaxBytes, room)) })
+	switch {
+	case errors.Is(err, errStillRunning), ctx.Err() != nil:
+		return false
+	case err != nil:
+		r = &reading{err: err}
+	}
+
+	isOver := s.addOrKeep(ctx, rd, index, span, r)
+	return isOver && r != nil
 }
 
 // roomLeft returns how many bytes the calling worker may read next.
@@ -242,18 +267,6 @@ func (span *Span) callKey() callKey {
 // read returns the reading for a span, or nil if that begins at the end of the partition. The error is errTermEnded if
 // the span is outdated in the sense of [Chunk].Outdated.
 func (l *servedLog) read(ctx context.Context, span *Span, maxBytes int) (*reading, error) {
-	// A slow reading of this span is kept for a later request, so a second one would only load a busy log further. The
-	// age of the whole reading counts, because its current call of the log may have only just begun.
-	if l.readTerm == span.Leader.Term {
-		key := span.callKey()
-		key.purpose = forSpans
-		whole := l.calls.begin(key)
-		if whole == nil {
-			return nil, errStillRunning
-		}
-		defer l.calls.end(whole, false)
-	}
-
 	if !l.isDescribed {
 		l.info, _, l.err = l.copier.describeAs(ctx, l.localTopic, callKey{purpose: forReads})
 		l.isDescribed = true

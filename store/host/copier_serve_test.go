@@ -253,3 +253,22 @@ func TestASlowReadingIsNotRepeatedBetweenItsCalls(t *testing.T) {
 		}
 	})
 }
+
+func TestAReadingThatEndsDuringTheNextRequestIsNotRepeated(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, log, spans := served(t, 2)
+		var reads atomic.Int64
+		s.log = slowLog{log, &reads}
+
+		// The reading of partition 1 ends after 2.4 s, while the second request describes the topic for partition 0.
+		s.readSpans(t.Context(), &ReadRequest{Spans: spans[1:], MaxBytes: 100}, nil, nil)
+		time.Sleep(time.Second)
+		spans[0].From = 6
+		chunks := s.readSpans(t.Context(), &ReadRequest{Spans: spans, MaxBytes: 100}, nil, nil)
+		time.Sleep(5 * time.Second)
+
+		if len(chunks) != 1 || chunks[0].Span != 1 || len(chunks[0].Entries) != 4 || reads.Load() != 1 {
+			t.Errorf("after %d reads, the chunks are %+v, want the four entries of partition 1 after one", reads.Load(), chunks)
+		}
+	})
+}
