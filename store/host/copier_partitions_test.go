@@ -178,3 +178,27 @@ func TestTheSizeOfALargeAppend(t *testing.T) {
 		})
 	}
 }
+
+// The failed records are read again after a second. A slow log lets that happen in the middle of a check.
+func TestAFailedAppendStaysTheReasonUntilOneSucceeds(t *testing.T) {
+	for _, call := range []time.Duration{100 * time.Millisecond, 300 * time.Millisecond, 700 * time.Millisecond, 1200 * time.Millisecond} {
+		bubbleRun(t, "calls last "+call.String(), func(t *testing.T) {
+			west, log := newMultiLog(t, 100)
+			log.failsFirst.Store(true)
+			west.setHook(func(ctx context.Context, _, _ string) error { return wait(ctx, call) })
+			west.alter(link.Resume, "t")
+			time.Sleep(time.Minute)
+			for range 120 {
+				west.wantReason("t", "partition 0", errBadDisk.Error())
+				time.Sleep(500 * time.Millisecond)
+			}
+
+			log.failsFirst.Store(false)
+			west.awaitEnd("t", 0, 20, 30*time.Second)
+			time.Sleep(30 * time.Second)
+			if reason := west.mirror("t").Reason.ErrorMessage; reason != "" {
+				t.Errorf("after an append has succeeded, the reason is %q, want none", reason)
+			}
+		})
+	}
+}

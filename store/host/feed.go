@@ -82,6 +82,9 @@ type cursor struct {
 	// not made before retryAt.
 	problem error
 	retryAt moment
+	// appendProblem is why the last append to the partition has failed, or nil. Unlike problem, it outlasts the next read,
+	// whose success says nothing about the log.
+	appendProblem error
 	// wantsCheck is set if a read or an append has failed since [Job.CheckSource] last accepted the source. It makes
 	// the Fetch or Drain describe the source again soon, because the cause may be a new leader or removed records.
 	wantsCheck bool
@@ -428,7 +431,8 @@ func (f *feed) rewind(c *cursor, offset int64, problem error) {
 
 	f.discard(c)
 	c.next, c.wantsCheck = offset, true
-	c.problem, c.retryAt = problem, r.now()+moment(r.limits.backoff)
+	c.problem, c.appendProblem = problem, problem
+	c.retryAt = r.now() + moment(r.limits.backoff)
 	r.place(c)
 }
 

@@ -88,8 +88,8 @@ func (f *feed) delays() condition.Delayed {
 		switch {
 		case c == nil:
 			continue
-		case c.problem != nil:
-			d.Cause = causeOfDelay(c.problem)
+		case c.problem != nil, c.appendProblem != nil:
+			d.Cause = causeOfDelay(cmp.Or(c.problem, c.appendProblem))
 			continue
 		case c.next < min(c.end, c.until) && time.Since(r.brokers[c.leader.Broker].throttledAt) < condition.DelayLasts:
 			d.Cause = causeOfDelay(ErrThrottled)
@@ -108,7 +108,8 @@ func (f *feed) noteAppended(served []arrival) {
 
 	now := r.now()
 	for i := range served {
-		served[i].cursor.turnAt = now
+		c := served[i].cursor
+		c.turnAt, c.appendProblem = now, nil
 	}
 	for _, c := range f.cursors {
 		if c != nil && len(served) > 0 && (len(c.waiting) > 0) {
