@@ -82,9 +82,9 @@ type cursor struct {
 	// not made before retryAt.
 	problem error
 	retryAt moment
-	// appendProblem is why the last append to the partition has failed, or nil. Unlike problem, it outlasts the next read,
-	// whose success says nothing about the log.
-	appendProblem error
+	// appendProblem is the error of the latest append that has failed, or nil. That append began at appendFailedAt.
+	appendProblem  error
+	appendFailedAt int64
 	// wantsCheck is set if a read or an append has failed since [Job.CheckSource] last accepted the source. It makes
 	// the Fetch or Drain describe the source again soon, because the cause may be a new leader or removed records.
 	wantsCheck bool
@@ -142,6 +142,12 @@ func (c *cursor) position() int64 {
 		return c.waiting[0].from
 	}
 	return c.next
+}
+
+// repeatsAppend reports whether the records of a failed append are still the next ones to append. Reading them again
+// clears cursor.problem, but says nothing about the log.
+func (c *cursor) repeatsAppend() bool {
+	return c.appendProblem != nil && c.position() == c.appendFailedAt && c.appendFailedAt < min(c.end, c.until)
 }
 
 // wanted is the range of offsets that a [feed] must read from one partition: from from up to, but excluding, until.
@@ -431,8 +437,8 @@ func (f *feed) rewind(c *cursor, offset int64, problem error) {
 
 	f.discard(c)
 	c.next, c.wantsCheck = offset, true
-	c.problem, c.appendProblem = problem, problem
-	c.retryAt = r.now() + moment(r.limits.backoff)
+	c.problem, c.retryAt = problem, r.now()+moment(r.limits.backoff)
+	c.appendProblem, c.appendFailedAt = problem, offset
 	r.place(c)
 }
 

@@ -281,3 +281,36 @@ func TestAFailedAppendIsReadAgainAfterAPause(t *testing.T) {
 		wantSlice(t, "after a dropped cursor was rewound", partitionsOf(backlog), 0)
 	})
 }
+
+func TestHowLongAFailedAppendIsTheCauseOfADelay(t *testing.T) {
+	full := errors.New("the disk is full")
+	records := Chunk{Entries: entriesBetween(0, 5), Next: 5}
+	for name, c := range map[string]struct {
+		nextAnswer []Chunk
+		then       func(*feed)
+		want       error
+	}{
+		"the records are read again":    {nextAnswer: []Chunk{records}, want: full},
+		"an answer omits the partition": {want: full},
+		"the read fails too":            {nextAnswer: []Chunk{{Outdated: true}}, want: errOutdated},
+		"a duty is cancelled just after its append": {nextAnswer: []Chunk{records}, then: func(f *feed) {
+			f.release(f.take(true))
+			f.follow(sourceWith(5), []wanted{{from: 5, until: noEnd}}, false, 0)
+		}},
+		"the source has lost the records": {then: func(f *feed) { f.follow(sourceWith(0), fromStart(1), false, 0) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				f := feedOf(stillReader(t), "t", sourceWith(5))
+				f.rewind(f.cursors[0], 0, full)
+				time.Sleep(time.Second)
+
+				answer(t, f.cursors[0].queue, c.nextAnswer...)
+				if c.then != nil {
+					c.then(f)
+				}
+				wantSlice(t, "the causes", causesOf(f), c.want)
+			})
+		})
+	}
+}

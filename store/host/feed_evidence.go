@@ -88,7 +88,7 @@ func (f *feed) delays() condition.Delayed {
 		switch {
 		case c == nil:
 			continue
-		case c.problem != nil, c.appendProblem != nil:
+		case c.problem != nil, c.repeatsAppend():
 			d.Cause = causeOfDelay(cmp.Or(c.problem, c.appendProblem))
 			continue
 		case c.next < min(c.end, c.until) && time.Since(r.brokers[c.leader.Broker].throttledAt) < condition.DelayLasts:
@@ -108,8 +108,7 @@ func (f *feed) noteAppended(served []arrival) {
 
 	now := r.now()
 	for i := range served {
-		c := served[i].cursor
-		c.turnAt, c.appendProblem = now, nil
+		served[i].cursor.turnAt = now
 	}
 	for _, c := range f.cursors {
 		if c != nil && len(served) > 0 && (len(c.waiting) > 0) {
