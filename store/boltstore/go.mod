@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270104174859-77b813437abf
+	github.com/clusterlink-go/clusterlink v0.0.0-20270104175330-d099df3245fb
 	go.etcd.io/bbolt v1.5.0
 )
 
