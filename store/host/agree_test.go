@@ -211,6 +211,26 @@ func TestPausedHalfAgreesWithTheSimulator(t *testing.T) {
 	})
 }
 
+// A stopped mirror topic prevents a second one of its source topic, also under another prefix. Its name stays taken.
+func TestAutoCreateAfterAChangedPrefixAgreesWithTheSimulator(t *testing.T) {
+	const calls = `{"method":"POST","path":"/clusters/east/topics","body":{"partitions_count":2,"topic_name":"T"}}
+{"method":"POST","path":"/clusters/west/links?link_name=L","body":{"source_cluster_id":"east","configs":[` +
+		`{"name":"bootstrap.servers","value":"east.example.com:9092"},{"name":"cluster.link.prefix","value":"q-"},` +
+		`{"name":"auto.create.mirror.topics.enable","value":"true"},{"name":"auto.create.mirror.topics.filters","value":` +
+		`"{\"topicFilters\":[{\"name\":\"*\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"}]}"}]}}
+{"method":"POST","path":"/clusters/west/links/L/mirrors:failover","body":{"mirror_topic_names":["q-T"]}}
+{"method":"DELETE","path":"/clusters/west/links/L/configs/cluster.link.prefix"}
+{"method":"GET","path":"/clusters/west/links"}
+{"method":"POST","path":"/clusters/east/topics","body":{"partitions_count":2,"topic_name":"q-T"}}
+{"method":"GET","path":"/clusters/west/links/L?include_tasks=true"}
+`
+	bubble.Test(t, func(t *testing.T) {
+		if err := servertest.Replay(t.Context(), &servers{t: t}, strings.NewReader(calls), &servertest.Options{LastKnownLags: true}); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 // Run creates the log of a mirror topic only when its link is resumed.
 func TestMirrorTopicOfAPausedLinkAgreesWithTheSimulator(t *testing.T) {
 	const calls = `{"method":"POST","path":"/clusters/east/topics","body":{"partitions_count":2,"topic_name":"T"}}
