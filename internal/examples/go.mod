@@ -3,8 +3,8 @@ module github.com/clusterlink-go/clusterlink/internal/examples
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270104175330-d099df3245fb
-	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270104175330-d099df3245fb
+	github.com/clusterlink-go/clusterlink v0.0.0-20270104183444-356d27ea3bac
+	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270104183444-356d27ea3bac
 	github.com/google/go-cmp v0.7.0
 	github.com/jackc/pgx/v5 v5.14.1
 	github.com/pavlo-v-chernykh/keystore-go/v4 v4.6.0

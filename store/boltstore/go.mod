@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/boltstore
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270104175330-d099df3245fb
+	github.com/clusterlink-go/clusterlink v0.0.0-20270104183444-356d27ea3bac
 	go.etcd.io/bbolt v1.5.0
 )
 

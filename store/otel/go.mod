@@ -3,7 +3,7 @@ module github.com/clusterlink-go/clusterlink/store/otel
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270104175330-d099df3245fb
+	github.com/clusterlink-go/clusterlink v0.0.0-20270104183444-356d27ea3bac
 	github.com/google/go-cmp v0.7.0
 	go.opentelemetry.io/otel v1.47.0
 	go.opentelemetry.io/otel/metric v1.47.0
