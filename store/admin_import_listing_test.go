@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/listing"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -296,7 +296,7 @@ func TestImportBothHalvesOfAReverse(t *testing.T) {
 	}
 }
 
-// What a tool prints is read by package link/listing, and can be imported then.
+// What a tool prints is read by package internal/linkctl/listing, and can be imported then.
 func TestListingsOfTools(t *testing.T) {
 	c, _ := standalone(t, store.Options{})
 	if _, err := c.ImportListings(t.Context(), listed(t, `[{"link_name":"L","source_cluster":"lkc-x","state":"PAUSED"}]`)); err != nil {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"

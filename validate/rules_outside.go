@@ -6,7 +6,7 @@ import (
 )
 
 // outsideRules are about versions of tools and services, and about what commands do to topics that
-// other commands have changed. Packages link/reader and store/dryrun find these problems.
+// other commands have changed. Packages internal/linkctl/reader and internal/linkctl/dryrun find these problems.
 var outsideRules = []*Rule{
 	{
 		Code: codes.OlderTool, Severity: SeverityInfo, Confidence: link.Documented, Source: "CLI",
@@ -102,7 +102,7 @@ var outsideRules = []*Rule{
 	},
 }
 
-// ruleMirrorMaybeSynced is about configs of mirror topics, which package link/reader and this one find.
+// ruleMirrorMaybeSynced is about configs of mirror topics, which package internal/linkctl/reader and this one find.
 var ruleMirrorMaybeSynced = &Rule{
 	Code: codes.MirrorSynced, Severity: SeverityWarning, Confidence: link.Inferred, Source: "KCP; OAS 9874",
 	Title:   "A mirror topic is created with a config that the link probably copies.",

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 )
 
 // adversary is a file that is made to cost more than its size.

@@ -13,7 +13,7 @@ import (
 
 const (
 	// shellDir has the parts of the scripts that linkctl plan prints.
-	shellDir = "store/doctor/internal/shellparts/shell"
+	shellDir = "internal/linkctl/doctor/internal/shellparts/shell"
 	// awkFunctions, in shellDir, defines the functions that other programs call.
 	awkFunctions = "confluent/objects.awk"
 )

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -17,7 +17,7 @@ import (
 )
 
 // recordedDir holds answers that others recorded: see origin in each.
-const recordedDir = "../../link/listing/testdata/responses"
+const recordedDir = "../../internal/linkctl/listing/testdata/responses"
 
 // recording is one recorded answer.
 type recording struct {

@@ -49,7 +49,7 @@ func linkctl(t *testing.T) func(args ...string) (stdout []byte, code int) {
 	}
 	return func(args ...string) ([]byte, int) {
 		cmd := exec.Command(binary, args...)
-		cmd.Dir = filepath.Join(root, "link", "cmd", "linkctl", "testdata")
+		cmd.Dir = filepath.Join(root, "internal", "linkctl", "cli", "testdata")
 		out, err := cmd.Output()
 		var exit *exec.ExitError
 		if err != nil && !errors.As(err, &exit) {

@@ -3,7 +3,7 @@ package clustertest_test
 import (
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/link/listing"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// ofOperations are the rules about operations; package store/dryrun, which finds
+// ofOperations are the rules about operations; package internal/linkctl/dryrun, which finds
 // what they say, runs their examples.
 var ofOperations = map[link.Code]bool{
 	"operation-on-unknown-link": true, "operation-on-unknown-mirror": true, "operation-before-its-link": true,
@@ -32,7 +32,7 @@ func TestExamplesOfOtherFormats(t *testing.T) {
 		if r.Code == codes.SingleBroker || r.Code == codes.StoppedTopicDeleted || r.Code == codes.MirrorOverTopic || r.Code == codes.NotJSON {
 			continue // package internal/linkctl/lint runs their examples
 		}
-		if r.Example == "" || ofOperations[r.Code] || strings.HasPrefix(string(r.Code), "kafka-mirror-") { // whose examples link/mirror runs
+		if r.Example == "" || ofOperations[r.Code] || strings.HasPrefix(string(r.Code), "kafka-mirror-") { // whose examples internal/linkctl/kafkamirror runs
 			continue
 		}
 		if err := json.Unmarshal([]byte(r.Example), &example); err != nil {

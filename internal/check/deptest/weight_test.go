@@ -40,9 +40,9 @@ func TestImportersStayLight(t *testing.T) {
 			t.Errorf("%s brings %q", pkg, found)
 		}
 	}
-	reader := strings.Join(weight("link/reader"), " ")
+	reader := strings.Join(weight("internal/linkctl/reader"), " ")
 	if !strings.Contains(reader, "go.yaml.in") || !strings.Contains(reader, "hcl") || strings.Contains(reader, "net/http") {
-		t.Errorf("link/reader brings %q, want the parsers and no transport", reader)
+		t.Errorf("internal/linkctl/reader brings %q, want the parsers and no transport", reader)
 	}
 }
 

@@ -90,8 +90,7 @@ const (
 // groups has the packages whose group does not follow from their name.
 var groups = map[string]string{
 	"store/kv":   backends,
-	"fsm/script": testKits, "store/runbook": testKits, "store/trace": testKits,
-	"link/listing": tools, "link/migrate": tools, "link/mirror": tools, "link/reader": tools, "store/doctor": tools, "store/dryrun": tools,
+	"fsm/script": testKits, "store/trace": testKits,
 }
 
 func (p *repoPackage) group() string {

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/mirror"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -20,7 +20,7 @@ var references = []struct {
 }{
 	{"link/CONFIG.md", func(*testing.T) string { return wrapProse(link.KeysMarkdown()) }},
 	{"link/create-request.schema.json", func(*testing.T) string { return string(link.CreateRequestSchema()) }},
-	{"link/mirror/CONFIG.md", mirrorKeys},
+	{"link/cmd/linkctl/MIRRORS.md", mirrorKeys},
 	{"fsm/STATES.md", states},
 	{"validate/RULES.md", rules},
 }
@@ -68,7 +68,7 @@ func states(t *testing.T) string {
 	for _, t := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror()} {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
-	b.WriteString("\n# Cluster mirrors of Apache Kafka\n\nThe partitions and topics of a mirror, " + mirror.EarlyAccess + ".\n")
+	b.WriteString("\n# Cluster mirrors of Apache Kafka\n\nThe partitions and topics of a mirror, " + kafkamirror.EarlyAccess + ".\n")
 	for _, t := range []*fsm.Table{fsm.KafkaPartition(), fsm.KafkaTopic()} {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
@@ -78,9 +78,9 @@ func states(t *testing.T) string {
 // mirrorKeys is the reference of the settings of Apache Kafka's cluster mirrors.
 func mirrorKeys(*testing.T) string {
 	var b strings.Builder
-	b.WriteString("# Settings of Apache Kafka's cluster mirrors\n\n" + mirror.EarlyAccess + ".\nKTRUNK is Apache's repository, KPROTO the prototype of the authors; see [SOURCES.md](../../fsm/SOURCES.md).\n")
+	b.WriteString("# Settings of Apache Kafka's cluster mirrors\n\n" + kafkamirror.EarlyAccess + ".\nKTRUNK is Apache's repository, KPROTO the prototype of the authors; see [SOURCES.md](../../../fsm/SOURCES.md).\n")
 	category := link.Category("")
-	for _, k := range mirror.Keys() {
+	for _, k := range kafkamirror.Keys() {
 		if k.Category != category {
 			category = k.Category
 			fmt.Fprintf(&b, "\n## %s\n\n| setting | type | default | takes | what it does | confidence | source |\n|---|---|---|---|---|---|---|\n", category)

@@ -13,8 +13,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/mirror"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -161,7 +161,7 @@ func TestRowsCiteSources(t *testing.T) {
 			}
 		}
 	}
-	for _, k := range append(link.Keys(), mirror.Keys()...) {
+	for _, k := range append(link.Keys(), kafkamirror.Keys()...) {
 		check(k.Name, k.Source, k.Confidence, false)
 	}
 	for _, r := range validate.Rules() {

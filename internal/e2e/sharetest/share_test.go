@@ -5,10 +5,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/migrate"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
-	"github.com/clusterlink-go/clusterlink/link/migrate"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/clusterlink-go/clusterlink/validate/validatetest"
 )

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/doctor"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/doctor"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"

@@ -18,9 +18,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 func main() {

@@ -1,5 +1,5 @@
 // Package command reads texts with one command on each line: the scripts of package
-// fsm/script and the runbooks of package store/runbook. A language is a table of [Verb]s.
+// fsm/script and the runbooks of package internal/linkctl/runbook. A language is a table of [Verb]s.
 package command
 
 import (

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/dryrun"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
-	"github.com/clusterlink-go/clusterlink/store/dryrun"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

@@ -3,8 +3,8 @@ package lint
 import (
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/dryrun"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
-	"github.com/clusterlink-go/clusterlink/store/dryrun"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 // halfBetween returns a half with these clusters and settings.

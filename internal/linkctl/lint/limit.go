@@ -13,8 +13,8 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 )
 
 // Limits of the length of a file, in bytes. The page of linkctl has them in one table with those of the readers.

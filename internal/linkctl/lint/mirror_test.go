@@ -8,15 +8,15 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/mirror"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // alikeKeys returns the client settings that links and mirrors define alike.
 func alikeKeys() (list []link.Key) {
-	for _, m := range mirror.Keys() {
+	for _, m := range kafkamirror.Keys() {
 		k, ok := link.LookupKey(m.Name)
 		if ok && k.Category != link.CategoryLink && k.Type == m.Type && k.Bounds == m.Bounds && k.Pattern == m.Pattern && slices.Equal(k.Values, m.Values) {
 			list = append(list, m)

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 )
 
 // markOverlays calls [reader.MarkOverlays] for the documents, and returns those that patch the mirror topics of a link.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

@@ -11,8 +11,8 @@ import (
 	"unicode"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

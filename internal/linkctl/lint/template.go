@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
-	"github.com/clusterlink-go/clusterlink/link/reader"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

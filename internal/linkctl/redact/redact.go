@@ -14,8 +14,8 @@ import (
 	chars "github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/link/mirror"
 )
 
 // Text has for each byte of a text whether it may be shown. Its contents belong to the caller of [New].
@@ -273,7 +273,7 @@ var joiners = strings.NewReplacer("-", "", "_", "", ".", "")
 func secrecyOf(key string) keyKind {
 	k, known := link.LookupKey(key)
 	if !known {
-		k, known = mirror.LookupKey(key)
+		k, known = kafkamirror.LookupKey(key)
 	}
 	word := strings.ToLower(joiners.Replace(key))
 	_, plain := contract.Named(key)

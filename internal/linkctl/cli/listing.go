@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
+)
+
+// smallestListingLimit is the limit for YAML. A larger file that is skipped may be a listing, so a message names it.
+const smallestListingLimit = 4 << 20
+
+// listings reads files that describe one cluster. In a directory, it skips files that are no listings.
+func (e *env) listings(names []string) (*listing.Listing, error) {
+	all, remote := &listing.Listing{}, map[string]string{}
+	var fileOf []string // of each config
+	for _, name := range names {
+		found := []files.File{{Name: name}}
+		if name != lint.StdinName {
+			found = files.Find(name, nil)
+		}
+		read := 0
+		for _, f := range found {
+			if f.Dir != "" && (f.Passed != "" || filepath.Dir(f.Name) != filepath.Clean(name)) {
+				continue // a directory below may be about another cluster
+			}
+			data, err := e.readOne(f.Name)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", f.Name, err)
+			}
+			if err := addListing(all, remote, f.Name, data); err == nil {
+				read++
+				for len(fileOf) < len(all.Configs) {
+					fileOf = append(fileOf, f.Name)
+				}
+			} else if f.Dir == "" || errors.Is(err, errOtherCluster) {
+				return nil, fmt.Errorf("%s: %w", f.Name, err)
+			} else if len(data) > smallestListingLimit {
+				fmt.Fprintf(e.errs, "linkctl: %q is skipped: %v\n", f.Name, err)
+			}
+		}
+		if read == 0 {
+			return nil, fmt.Errorf("%s: no file in the directory lists links or mirror topics", name)
+		}
+	}
+	for i := range all.Configs { // the confluent command does not name the link of its configs, but their file may
+		name := strings.TrimSuffix(filepath.Base(fileOf[i]), filepath.Ext(fileOf[i]))
+		if _, listed := remote[name]; listed && all.Configs[i].LinkName == "" {
+			all.Configs[i].LinkName = name
+		}
+	}
+	return all, nil
+}
+
+var errOtherCluster = errors.New("the listings are of two clusters; name only the files of one")
+
+// addListing adds a file to a listing. Remote has the other cluster of each link so far: if it differs, the file lists
+// the other half of that link.
+func addListing(all *listing.Listing, remote map[string]string, file string, data []byte) error {
+	before := *all
+	if err := all.Add(data); err != nil {
+		var one listing.Listing
+		switch {
+		case one.Add(data) == nil && one.LocalCluster != before.LocalCluster:
+			return fmt.Errorf("%w: it is of cluster %s, and another of %s", errOtherCluster, one.LocalCluster, before.LocalCluster)
+		case definesLink(file, data):
+			return errors.New("these are link definitions, not a listing of existing links; pass them with --wanted (doctor) or --to (plan)")
+		}
+		return errors.New(plain.Message(err))
+	}
+	for i := len(before.Links); i < len(all.Links); i++ {
+		d := &all.Links[i]
+		other := cmp.Or(d.RemoteClusterID, d.SourceClusterID, d.DestinationClusterID)
+		if known := remote[d.LinkName]; d.LinkName != "" && known != "" && other != "" && known != other {
+			*all = before
+			return fmt.Errorf("%w: here link %s leads to %s, and in another to %s", errOtherCluster, d.LinkName, other, known)
+		}
+		remote[d.LinkName] = cmp.Or(other, remote[d.LinkName])
+	}
+	return nil
+}

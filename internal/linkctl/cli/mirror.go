@@ -1,0 +1,29 @@
+package cli
+
+import (
+	"cmp"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// addMirrors adds cluster mirrors of Apache Kafka to the graph, and their problems to the definitions.
+func (g *graph) addMirrors(places []int, at locals) {
+	var list []kafkamirror.Place
+	for _, i := range places {
+		d := g.list[i]
+		list = append(list, kafkamirror.Place{Name: cmp.Or(d.Item.Name, filename(d.Name)), Cluster: cmp.Or(at.of(d), d.Item.LocalCluster, d.Settings.LocalCluster), Request: d.Item.Request})
+	}
+	flows, found, all := kafkamirror.Graph(list)
+	g.partial = !all
+	for k, i := range places {
+		g.links = append(g.links, validate.GraphLink{Name: g.list[i].Item.Name, From: flows[k].From, To: flows[k].To, Shape: validate.DestinationInitiated, At: link.Pointer("").Index(i)})
+		g.list[i].Problems = append(g.list[i].Problems, validate.Findings(found[k])...)
+		if k == 0 {
+			early := []link.Finding{{Code: codes.KafkaMirrorEarly, Detail: "cluster mirrors of Apache Kafka are " + kafkamirror.EarlyAccess}}
+			g.list[i].Problems = append(validate.Findings(early), g.list[i].Problems...)
+		}
+	}
+}

@@ -1,5 +1,0 @@
-package main
-
-import "github.com/clusterlink-go/clusterlink/internal/testutil"
-
-func init() { testutil.Setup() }

@@ -1,5 +1,0 @@
-package mirror_test
-
-import "github.com/clusterlink-go/clusterlink/internal/testutil"
-
-func init() { testutil.Relax() }
