@@ -20,6 +20,15 @@ func (o *objectWriter) extra(members map[string]json.RawMessage) {
 	}
 }
 
+// count writes a number of records, or null.
+func (o *objectWriter) count(name string, n int64, isUnknown bool) {
+	if isUnknown {
+		o.null(name)
+		return
+	}
+	o.number(name, n)
+}
+
 // head writes the first members of every item.
 func (o *objectWriter) head(kind string, m *Metadata) {
 	o.text("kind", kind)
@@ -166,7 +175,7 @@ func (d *MirrorData) AppendJSON(dst []byte) []byte {
 func appendLag(dst []byte, l *MirrorLag) []byte {
 	return appendObject(dst, func(o *objectWriter) {
 		o.number("partition", int64(l.Partition))
-		o.number("lag", l.Lag)
+		o.count("lag", l.Lag, l.Unknown)
 		o.number("last_source_fetch_offset", l.LastSourceFetchOffset)
 	})
 }
@@ -188,14 +197,16 @@ func (d *AlterMirrorData) AppendJSON(dst []byte) []byte {
 		} else {
 			o.number("messages_truncated", *d.MessagesTruncated)
 		}
-		writeItems(o, "partition_level_truncation_data", d.Partitions, func(dst []byte, p *PartitionTruncation) []byte {
-			return appendObject(dst, func(o *objectWriter) {
-				o.number("partition_id", int64(p.PartitionID))
-				o.number("offset_truncated_to", p.OffsetTruncatedTo)
-				o.number("messages_truncated", p.MessagesTruncated)
-			})
-		})
+		writeItems(o, "partition_level_truncation_data", d.Partitions, appendTruncation)
 		o.extra(d.Extra)
+	})
+}
+
+func appendTruncation(dst []byte, p *PartitionTruncation) []byte {
+	return appendObject(dst, func(o *objectWriter) {
+		o.number("partition_id", int64(p.PartitionID))
+		o.number("offset_truncated_to", p.OffsetTruncatedTo)
+		o.count("messages_truncated", p.MessagesTruncated, p.Unknown)
 	})
 }
 

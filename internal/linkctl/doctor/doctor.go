@@ -425,7 +425,7 @@ func (x *examiner) lags() {
 		unknown := false
 		for _, lag := range d.MirrorLags {
 			most = max(most, lag.Lag)
-			unknown = unknown || lag.Lag < 0
+			unknown = unknown || lag.Unknown || lag.Lag < 0
 		}
 		// FAILED and PAUSED topics fetch nothing, so an unknown lag is normal for them.
 		unknown = unknown && d.MirrorStatus != link.MirrorFailed && d.MirrorStatus != link.MirrorPaused

@@ -90,7 +90,9 @@ func healths(l *listing.Listing) map[string]*health {
 
 // lostSight reports whether the source was fetched before, and can't be read now.
 func lostSight(lags []link.MirrorLag) bool {
-	return len(lags) > 0 && !slices.ContainsFunc(lags, func(lag link.MirrorLag) bool { return lag.Lag >= 0 || lag.LastSourceFetchOffset < 0 })
+	return len(lags) > 0 && !slices.ContainsFunc(lags, func(lag link.MirrorLag) bool {
+		return !lag.Unknown && lag.Lag >= 0 || lag.LastSourceFetchOffset < 0
+	})
 }
 
 func linkHealth(d *link.LinkData, local string) health {

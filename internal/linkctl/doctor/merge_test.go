@@ -36,6 +36,7 @@ func TestExamineTogether(t *testing.T) {
 		{"remnants of two links", []string{`[{"link_name":"","cluster_link_id":"x","link_state":"UNMANAGED_SOURCE"},{"link_name":"","cluster_link_id":"y","link_state":"UNMANAGED_SOURCE"}]`}, []string{"link x", "link y"}},
 		{"the later item of a topic", []string{topic("a", "FAILED", "0"), topic("a", "ACTIVE", "0")}, nil},
 		{"the first of two greatest lags", []string{topic("a", "ACTIVE", "5"), topic("b", "ACTIVE", "5")}, []string{"l/a: mirror topics that lag: 2"}},
+		{"only a lag of null", []string{topic("a", "ACTIVE", "null")}, []string{"the lag of some partitions is unknown"}},
 		{"only an unknown lag", []string{topic("a", "ACTIVE", "-1")}, []string{"the lag of some partitions is unknown"}},
 		{"a partition that is in step", []string{described + "dr t 0 9 9 0 MIRRORING\n"}, []string{early}},
 		{"a partition that lags", []string{described + "dr t 0 9 8 1 MIRRORING\n"}, []string{early, "is 1 record behind"}},

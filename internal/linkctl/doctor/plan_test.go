@@ -52,6 +52,7 @@ func TestWhichLinkIsCut(t *testing.T) {
 		{"an error shows it", doctor.Options{}, []string{twoLinks, state(noConnection, "")}, "orders failover, prices promote"},
 		{"a task shows it", doctor.Options{Links: []string{"dr"}}, []string{strings.Split(twoLinks, ",{")[0] + "]", `[{"task_name":"AclSync","state":"LINK_UNAVAILABLE","errors":[]}]`}, "orders failover"},
 		{"the lag is gone", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":-1,"last_source_fetch_offset":7}]}`}, "orders failover"},
+		{"the lag is null", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":null,"last_source_fetch_offset":7}]}`}, "orders failover"},
 		{"nothing was ever fetched", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":-1,"last_source_fetch_offset":-1}]}`}, "orders promote"},
 		{"said, and one shows it", doctor.Options{Conditions: cut}, []string{twoLinks, state("", noConnection)}, "orders promote, prices failover"},
 		{"said, and none shows it", doctor.Options{Conditions: cut}, []string{twoLinks, state("", "")}, "dr ?, up ?"},
