@@ -140,6 +140,8 @@ type server struct {
 	log   markedLog
 	host  *storehost.Host
 	other *server
+	// peer replaces the other cluster as the result of Dial, if it is set.
+	peer store.Peer
 }
 
 func openServers(t *testing.T, dir string, logs savedLogs) (east, west *server) {
@@ -194,6 +196,9 @@ func (s *server) start() {
 }
 
 func (s *server) Dial(context.Context, store.Link) (store.Peer, error) {
+	if s.peer != nil {
+		return s.peer, nil
+	}
 	return s.other.host.Cluster(), nil
 }
 

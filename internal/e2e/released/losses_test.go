@@ -13,7 +13,7 @@ import (
 )
 
 // lossFixtures have typed losses and diverged restores.
-var lossFixtures = append([]string{"8c48ebc-losses"}, waitFixtures...)
+var lossFixtures = append([]string{"8c48ebc-losses", "54e850a6"}, waitFixtures...)
 
 // kindOfReason matches the words by which programs tell the kind of a reason.
 var kindOfReason = regexp.MustCompile(`^(Lost|Suspected|Passed|Accepted):|the logs have diverged`)
