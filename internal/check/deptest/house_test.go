@@ -21,6 +21,7 @@ func TestNoMutableVariables(t *testing.T)    { report(t, assignedVars(load(t))) 
 func TestHiddenDependencies(t *testing.T)    { report(t, leaks(load(t))) }
 func TestNoPathsOfAMachine(t *testing.T)     { report(t, machinePaths(t, load(t).Root)) }
 func TestPackagesAreDocumented(t *testing.T) { report(t, undocumented(load(t))) }
+func TestNoDeprecatedNames(t *testing.T)     { report(t, deprecated(load(t))) }
 func TestTheRootIsShort(t *testing.T)        { report(t, strayInRoot(t, load(t).Root)) }
 
 // strayInRoot finds directories and documents in the root that belong below it.
@@ -33,6 +34,20 @@ func strayInRoot(t *testing.T, root string) (wrong []string) {
 		name := e.Name()
 		if name[0] != '.' && (e.IsDir() || path.Ext(name) == ".md") && !slices.Contains([]string{"link", "validate", "store", "fsm", "internal", "README.md"}, name) {
 			wrong = append(wrong, name+": lay it where its neighbours live")
+		}
+	}
+	return wrong
+}
+
+// deprecated finds names that are kept only for old programs.
+func deprecated(tr *tree.Tree) (wrong []string) {
+	for _, p := range tr.Packages {
+		for _, f := range p.Files {
+			for _, comment := range f.AST.Comments {
+				if strings.Contains("\n"+comment.Text(), "\nDeprecated:") {
+					wrong = append(wrong, fmt.Sprintf("%s:%d: delete the deprecated name, and add its step to the changelog", f.Name, tr.Line(comment.Pos())))
+				}
+			}
 		}
 	}
 	return wrong
@@ -53,7 +68,7 @@ func initFuncs(tr *tree.Tree) (wrong []string) {
 // function named Must* may have one.
 func panics(tr *tree.Tree) (wrong []string) {
 	for _, p := range tr.Packages {
-		if p.Kind() == tree.Internal {
+		if isPlumbing(p) {
 			continue
 		}
 		for _, f := range p.Files {

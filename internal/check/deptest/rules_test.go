@@ -40,6 +40,7 @@ func TestRulesBite(t *testing.T) {
 		for _, rule := range []func(*tree.Tree) []string{
 			func(tr *tree.Tree) []string { return arrows(tr, table) },
 			faultsOutsideTests, looplabFile, clockFile, initFuncs, panics, assignedVars, leaks, undocumented,
+			linkctlInLibrary, upwardFromLink, deprecated,
 			func(tr *tree.Tree) []string { return machinePaths(t, tr.Root) },
 		} {
 			wrong = append(wrong, rule(tr)...)
@@ -59,6 +60,9 @@ func TestRulesBite(t *testing.T) {
 		{"faults outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/testutil/faultkv\"\n", "only for tests"},
 		{"fake peer outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/testutil/fake\"\n", "only for tests"},
 		{"fake plane outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "store/host/internal/fakeplane\"\n", "only for tests"},
+		{"linkctl in a library", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/linkctl/reader\"\n", "only for linkctl"},
+		{"link on top of store", "link/b.go", imp(ourPath + "store/kv"), "built on link"},
+		{"deprecated name", "link/b.go", "package link\n\n// Old is old.\n//\n// Deprecated: use New.\nfunc Old() {}\n", "deprecated name"},
 		{"foreign module", "link/b.go", imp(multierror), "not a dependency"},
 		{"rapid in production", "link/b.go", imp(rapid), "not a dependency"},
 		{"testing", "link/b.go", imp("testing"), "banned"},
