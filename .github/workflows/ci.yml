@@ -15,6 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
+          fetch-depth: 0 # the gate builds the examples of the last release
           persist-credentials: false
       - uses: actions/setup-go@v5
         with:

@@ -1,0 +1,190 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const changelogFile = "internal/docs/CHANGELOG.md"
+
+// checkRemovedNames compares the lists of exported names of the last release with today's. Tests keep these lists true.
+func (g *gate) checkRemovedNames(ctx context.Context) result {
+	released, err := g.filesOf(ctx, lastRelease)
+	if err != nil {
+		return resultOf(err)
+	}
+	today := files{}
+	err = g.eachFile(ctx, func(name string, content []byte) error {
+		today[name] = content
+		return nil
+	})
+	if err != nil {
+		return resultOf(err)
+	}
+
+	if len(exportedNames(released)) == 0 {
+		return fail("the release has no lists of exported names", "")
+	}
+	if missing := removedWithoutStep(released, today); len(missing) > 0 {
+		return fail("keep these names, or add their steps to "+changelogFile, strings.Join(missing, "\n"))
+	}
+	return pass("")
+}
+
+// apiName is a public package, an exported name in it, or a field or method.
+type apiName struct {
+	// pkg is the path of the package from the root.
+	pkg string
+	// name is empty for the package.
+	name string
+	// member is empty unless this is a field or method of name.
+	member string
+}
+
+// owner returns the package of a name, and the type of a member.
+func (n apiName) owner() apiName {
+	if n.member != "" {
+		return apiName{pkg: n.pkg, name: n.name}
+	}
+	return apiName{pkg: n.pkg}
+}
+
+// words returns the name's own identifier, and the one that qualifies it. A package has its path as both.
+func (n apiName) words() (qualifier, own string) {
+	switch {
+	case n.member != "":
+		return n.name, n.member
+	case n.name != "":
+		return path.Base(n.pkg), n.name
+	}
+	return n.pkg, n.pkg
+}
+
+func (n apiName) String() string { return strings.TrimRight(n.pkg+"."+n.name+"."+n.member, ".") }
+
+// removedWithoutStep returns the names that the release shows, today's code lacks, and the changelog does not name. One
+// step covers a removed package or type with all that it contained.
+func removedWithoutStep(released, today files) (missing []string) {
+	before, now := exportedNames(released), exportedNames(today)
+	pages := codeOfUserPages(released)
+	steps := stepEnd.Split(string(today[changelogFile]), -1)
+
+	for name := range before {
+		if now[name] || name.name != "" && !now[name.owner()] {
+			continue
+		}
+		if slices.ContainsFunc(steps, func(step string) bool { return namesInCode(step, name) }) {
+			continue
+		}
+		if page := pageThatShows(pages, name); page != "" {
+			missing = append(missing, fmt.Sprintf("%s is gone, and %s showed it", name, page))
+		}
+	}
+	slices.Sort(missing)
+	return missing
+}
+
+var (
+	apiList         = regexp.MustCompile(`(?:^internal/check/apitest/testdata|/testdata/api)/(\w+)\.txt$`)
+	declaredName    = regexp.MustCompile(`^(?:const|var|func|type) (\w+)`)
+	declaredMember  = regexp.MustCompile(`^(?:field (\w+)\.|method \(\*?(\w+)\) )(\w+)`)
+	interfaceMethod = regexp.MustCompile(`[{;] ([A-Z]\w*)\(`)
+)
+
+// exportedNames reads the lists that package apitest writes.
+func exportedNames(tree files) map[apiName]bool {
+	names := map[apiName]bool{}
+	for file, content := range tree {
+		list := apiList.FindStringSubmatch(file)
+		if list == nil {
+			continue
+		}
+		pkg := strings.ReplaceAll(list[1], "_", "/")
+		names[apiName{pkg: pkg}] = true
+
+		for line := range strings.Lines(string(content)) {
+			if m := declaredMember.FindStringSubmatch(line); m != nil {
+				names[apiName{pkg, m[1] + m[2], m[3]}] = true
+			}
+			m := declaredName.FindStringSubmatch(line)
+			if m == nil {
+				continue
+			}
+			names[apiName{pkg: pkg, name: m[1]}] = true
+			if strings.HasPrefix(line, "type "+m[1]+" interface{") {
+				for _, method := range interfaceMethod.FindAllStringSubmatch(line, -1) {
+					names[apiName{pkg, m[1], method[1]}] = true
+				}
+			}
+		}
+	}
+	return names
+}
+
+var (
+	// code matches a block or a span of code in Markdown.
+	code = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
+	// goLink matches a link to a Go file.
+	goLink = regexp.MustCompile(`\]\(([\w./-]+\.go)[)#]`)
+	// stepEnd separates the rows, items and paragraphs of the changelog.
+	stepEnd = regexp.MustCompile(`\r?\n(?:\r?\n|\||- )`)
+)
+
+// isUserPage reports whether a file is a manual. The pages for contributors and about earlier commits are not.
+func isUserPage(name string) bool {
+	return path.Ext(name) == ".md" && !hasElement(name, "testdata") && !hasElement(name, "dev") &&
+		name != changelogFile && path.Base(name) != "UPGRADING.md"
+}
+
+// codeOfUserPages returns the code on each user page, with the Go examples that it links.
+func codeOfUserPages(tree files) map[string]string {
+	pages := map[string]string{}
+	for name, content := range tree {
+		if !isUserPage(name) {
+			continue
+		}
+		parts := code.FindAllString(string(content), -1)
+		for _, link := range goLink.FindAllStringSubmatch(string(content), -1) {
+			if file := path.Join(path.Dir(name), link[1]); strings.Contains(file, "example") {
+				parts = append(parts, string(tree[file]))
+			}
+		}
+		pages[name] = strings.Join(parts, "\n")
+	}
+	return pages
+}
+
+// pageThatShows returns the first page that may show a name, or "". It has no types, so it takes each use of a member's
+// identifier for that member.
+func pageThatShows(pages map[string]string, name apiName) string {
+	qualifier, own := name.words()
+	pattern := `\b` + qualifier + `\.` + own + `\b|` + "`" + own + "[`(.{]"
+	switch {
+	case name.name == "":
+		pattern = `\b` + own + `\b|\b` + path.Base(own) + `\.[A-Z]`
+	case name.member != "":
+		pattern += `|[\w)\]]\.` + own + `\b|[\s{]` + own + `[:(]`
+	}
+
+	shows := regexp.MustCompile(pattern)
+	for _, page := range slices.Sorted(maps.Keys(pages)) {
+		if shows.MatchString(pages[page]) {
+			return page
+		}
+	}
+	return ""
+}
+
+// namesInCode reports whether the code in a text has a name and its qualifier.
+func namesInCode(text string, name apiName) bool {
+	spans := strings.Join(code.FindAllString(text, -1), " ")
+	has := func(word string) bool { return regexp.MustCompile(`\b` + word + `\b`).MatchString(spans) }
+
+	qualifier, own := name.words()
+	return has(qualifier) && has(own)
+}
