@@ -275,8 +275,8 @@ func TestReversalWaitsForASlowFence(t *testing.T) {
 func TestPlansNeedNoCompleteReports(t *testing.T) {
 	for _, goal := range fsm.Goals() {
 		from := fsm.LikelyPair(link.MirrorActive, "")
-		want, wantErr := fsm.Plan(from, goal, fsm.Conditions{Policy: fsm.Policy{AwaitFence: true}})
-		got, err := fsm.Plan(from, goal, fsm.Conditions{Policy: fsm.SafePolicy()})
+		want, wantErr := fsm.Plan(from, goal, fsm.Conditions{AcceptLoss: true, Policy: fsm.Policy{AwaitFence: true}})
+		got, err := fsm.Plan(from, goal, fsm.Conditions{AcceptLoss: true, Policy: fsm.SafePolicy()})
 		if !reflect.DeepEqual(got, want) || !reflect.DeepEqual(err, wantErr) {
 			t.Errorf("%s: %v, %v; want %v, %v", goal, got, err, want, wantErr)
 		}

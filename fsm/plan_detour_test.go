@@ -13,11 +13,11 @@ import (
 func TestAPlanTakesADetourThatSparesThePeer(t *testing.T) {
 	from := withError(pairOf(link.MirrorFailed, link.MirrorActive), link.MirrorUnexpectedTruncation)
 	for _, goal := range []fsm.Goal{"PENDING_SETUP_FOR_RESTORE", "PENDING_RESTORE"} {
-		steps, err := fsm.Plan(from, goal, fsm.Conditions{})
+		steps, err := fsm.Plan(from, goal, fsm.Conditions{AcceptLoss: true})
 		if err != nil || slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return s.Side == fsm.Peer && s.LosesRecords }) {
 			t.Errorf("to %s: %q, %v", goal, brief(steps), err)
 		}
-		follow(t, string(goal), from, goal, fsm.Conditions{}, steps)
+		follow(t, string(goal), from, goal, fsm.Conditions{AcceptLoss: true}, steps)
 	}
 }
 
@@ -27,7 +27,7 @@ func TestAPlanCopiesAFencedSourceBeforeItsDeletion(t *testing.T) {
 		Local: fsm.MirrorState{Status: link.MirrorPendingMirror, Verb: fsm.ReversingToStart, Attempt: 1},
 		Peer:  stored(link.MirrorFailed),
 	}
-	steps, err := fsm.Plan(from, "PENDING_SETUP_FOR_RESTORE", fsm.Conditions{})
+	steps, err := fsm.Plan(from, "PENDING_SETUP_FOR_RESTORE", fsm.Conditions{AcceptLoss: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestAPlanGoesOnAfterATruncationAsForAMirrorTopic(t *testing.T) {
 	restoring := fsm.MirrorState{Status: link.MirrorPendingRestore, Verb: fsm.Restoring}
 	restored, _ := fsm.StepMirror(restoring, fsm.MirrorEvent{Name: fsm.EventTruncated}, fsm.Policy{})
 	local := fsm.MirrorState{Status: link.MirrorPendingSetupForRestore, Verb: fsm.Restoring}
-	c := fsm.Conditions{Always: fsm.GroupActive, Never: fsm.CaughtUp}
+	c := fsm.Conditions{AcceptLoss: true, Always: fsm.GroupActive, Never: fsm.CaughtUp}
 
 	whole, err := fsm.Plan(fsm.TopicPair{Local: local, Peer: restoring}, fsm.GoalSource, c)
 	if err != nil {
@@ -62,7 +62,7 @@ func TestAPlanHasNoNeedlessWaitBeforeADeletion(t *testing.T) {
 		Local: fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.FailingOver, Attempt: 3, Error: link.MirrorIllegalState},
 		Peer:  fsm.MirrorState{Status: link.MirrorPendingMirror, Verb: fsm.ReversingToPause, Sequence: 2, Attempt: 3},
 	}
-	steps, err := fsm.Plan(from, fsm.GoalMirror, fsm.Conditions{})
+	steps, err := fsm.Plan(from, fsm.GoalMirror, fsm.Conditions{AcceptLoss: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -133,6 +133,11 @@ var mirrorStatuses = []link.MirrorStatus{
 // number 0, although it is the later one.
 func hasWithdrawnRestore(s *MirrorState) bool { return s.Cause == FailedOver && s.Sequence == 0 }
 
+// hasUnnumberedStop reports whether a topic is STOPPED, and its state does not show when that was.
+func hasUnnumberedStop(s *MirrorState) bool {
+	return s.Status == link.MirrorStopped && s.Sequence == 0 && !hasWithdrawnRestore(s)
+}
+
 // prevailingSide returns the side whose records a plan keeps if it can't keep those of both.
 func prevailingSide(from *halves, goal Goal) int {
 	for side := range sides {

@@ -278,7 +278,7 @@ func (m modelLogs) survivors(steps []PlanStep) modelRecords {
 
 // pairAfter returns the pair that a step of a plan leads to.
 func pairAfter(pair halves, s *PlanStep) halves {
-	p := planner{nodes: []planNode{{pair: pair}}, best: map[planKey]int{}}
+	p := planner{c: Conditions{AcceptLoss: true}, nodes: []planNode{{pair: pair}}, best: map[planKey]int{}}
 	p.expand(0)
 	return p.nodes[slices.IndexFunc(p.nodes, func(n planNode) bool { return n.step.Side == s.Side && n.step.Event == s.Event })].pair
 }
@@ -294,7 +294,7 @@ func TestPlanningAgainKeepsTheSameRecords(t *testing.T) {
 			for _, goal := range []Goal{GoalMirror, GoalSource} {
 				pair := halves{[2]MirrorState{local.MirrorState, peer.MirrorState}, [2]HalfState{works, works}}
 				plan := func() ([]PlanStep, error) {
-					return Plan(TopicPair{Local: pair.topic[0], Peer: pair.topic[1]}, goal, Conditions{})
+					return Plan(TopicPair{Local: pair.topic[0], Peer: pair.topic[1]}, goal, Conditions{AcceptLoss: true})
 				}
 				first, err := plan()
 				if err != nil {
@@ -348,6 +348,7 @@ func TestPlansKeepTheRecordsThatCanBeKept(t *testing.T) {
 		if !testsize.Full() && !slices.Contains(quickWorlds, name) {
 			continue
 		}
+		world.c.AcceptLoss = true
 		goals := testsize.Of(Goals()[:4], Goals())
 		if name == "favourable" {
 			goals = append(goals, Goal(Regular), Goal(pendingSetup)) // a plan to the latter ends before its truncation

@@ -52,9 +52,10 @@ func TestPlansPreferWhatCanBeUndone(t *testing.T) {
 		}
 		goal := rapid.SampledFrom(Goals()).Draw(t, "goal")
 		c := Conditions{
-			Never:  rapid.SampledFrom([]Facts{0, 0, 0, PeerReachable, Bidirectional, CaughtUp}).Draw(t, "never"),
-			Always: rapid.SampledFrom([]Facts{0, 0, 0, Prefixed, GroupActive}).Draw(t, "always"),
-			Policy: Policy{MidReverseFailover: MidReverse(rapid.IntRange(0, 2).Draw(t, "mid-reverse")), AwaitFence: rapid.Bool().Draw(t, "await")},
+			AcceptLoss: rapid.Bool().Draw(t, "accept loss"),
+			Never:      rapid.SampledFrom([]Facts{0, 0, 0, PeerReachable, Bidirectional, CaughtUp}).Draw(t, "never"),
+			Always:     rapid.SampledFrom([]Facts{0, 0, 0, Prefixed, GroupActive}).Draw(t, "always"),
+			Policy:     Policy{MidReverseFailover: MidReverse(rapid.IntRange(0, 2).Draw(t, "mid-reverse")), AwaitFence: rapid.Bool().Draw(t, "await")},
 		}
 		if !hasReversibleWay(from, goal, c) {
 			return

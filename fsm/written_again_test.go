@@ -63,7 +63,7 @@ func TestPlansAndWrittenAgain(t *testing.T) {
 	isRestore := func(s fsm.PlanStep) bool { return s.Event == fsm.EventTruncateAndRestore }
 	plan := func(local, peer fsm.MirrorState, goal fsm.Goal, always fsm.Facts) []fsm.PlanStep {
 		t.Helper()
-		steps, err := fsm.Plan(fsm.TopicPair{Local: local, Peer: peer}, goal, fsm.Conditions{Always: always})
+		steps, err := fsm.Plan(fsm.TopicPair{Local: local, Peer: peer}, goal, fsm.Conditions{AcceptLoss: true, Always: always})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,7 +86,7 @@ func TestPlansAndWrittenAgain(t *testing.T) {
 		t.Errorf("without the number of the restore the plan is %q, want no restore", steps)
 	}
 
-	_, err := fsm.Plan(fsm.TopicPair{Local: withdrawnAt(7), Peer: stoppedWith(2)}, fsm.GoalMirror, fsm.Conditions{Always: fsm.WrittenAgain, NoDeletion: true})
+	_, err := fsm.Plan(fsm.TopicPair{Local: withdrawnAt(7), Peer: stoppedWith(2)}, fsm.GoalMirror, fsm.Conditions{AcceptLoss: true, Always: fsm.WrittenAgain, NoDeletion: true})
 	if err == nil || !strings.Contains(err.Error(), "since its restore was withdrawn") {
 		t.Errorf("without a deletion the error is %v, want one that names the fact", err)
 	}

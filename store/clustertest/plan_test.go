@@ -1,6 +1,7 @@
 package clustertest_test
 
 import (
+	"context"
 	"errors"
 	"runtime"
 	"slices"
@@ -18,12 +19,12 @@ import (
 // plannedTopic is the topic orders on two clusters with the bidirectional link dr.
 type plannedTopic struct {
 	*clustertest.T
-	t *rapid.T
+	t rapid.TB
 }
 
 // operate does what an operator does for an event, and returns the cluster's refusal.
 func (p plannedTopic) operate(cluster string, e fsm.Event) (err error) {
-	ctx := p.t.Context()
+	ctx := context.Background()
 	switch e {
 	case fsm.EventCreate:
 		_, err = p.Cluster(cluster).CreateMirror(ctx, "dr", &link.CreateMirrorRequest{SourceTopicName: "orders"}, nil)
@@ -36,7 +37,7 @@ func (p plannedTopic) operate(cluster string, e fsm.Event) (err error) {
 }
 
 func (p plannedTopic) state(cluster string) fsm.MirrorState {
-	ctx, c := p.t.Context(), p.Cluster(cluster)
+	ctx, c := context.Background(), p.Cluster(cluster)
 	m, err := c.GetMirror(ctx, "dr", "orders")
 	if err == nil {
 		return m.State
@@ -98,7 +99,7 @@ func TestPlansReachTheirGoal(t *testing.T) {
 		clusters := rapid.Permutation([]string{"east", "west"}).Draw(t, "local and peer")
 		w.AddCluster("east", options)
 		w.AddCluster("west", options)
-		conditions := fsm.Conditions{Policy: policy}
+		conditions := fsm.Conditions{Policy: policy, AcceptLoss: true}
 		if rapid.IntRange(0, 3).Draw(t, "kind of link") == 3 {
 			w.Link("dr", "east", "west", "link.mode", "DESTINATION")
 			conditions.Never, clusters = fsm.Bidirectional, []string{"west", "east"}
@@ -172,4 +173,40 @@ func TestPlansReachTheirGoal(t *testing.T) {
 		w.Check()
 	}
 	rapid.Check(t, func(t *rapid.T) { rapid.SyncTest(t, check) })
+}
+
+// A healthy reversal ends by itself, so a plan from any statuses that the API shows meanwhile only waits.
+func TestPlansOnlyWaitForAHealthyReversal(t *testing.T) {
+	w := clustertest.NewT(t, "east", "west")
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 1)
+	w.Produce("east", "orders", 10)
+	w.Mirror("west", "dr", "orders")
+	w.Settle()
+
+	onlyWaits := func(local, peer link.MirrorStatus, goal fsm.Goal) {
+		for _, c := range []fsm.Conditions{{}, {NoDeletion: true}, {AcceptLoss: true}, {Policy: fsm.SafePolicy()}} {
+			steps, err := fsm.Plan(fsm.LikelyPair(local, peer), goal, c)
+			if err != nil || slices.ContainsFunc(steps, func(s fsm.PlanStep) bool { return !s.Wait }) {
+				t.Errorf("%s:%s to %s with %+v: %v, %v; want only waits", local, peer, goal, c, steps, err)
+			}
+		}
+	}
+	seen := map[string]bool{}
+	for _, roles := range [][2]string{{"west", "east"}, {"east", "west"}} {
+		w.Alter(roles[0], "dr", "orders", link.ReverseAndStart)
+		for range 20 {
+			mirror, source := plannedTopic{w, t}.state(roles[0]).Status, plannedTopic{w, t}.state(roles[1]).Status
+			seen[string(mirror+":"+source)] = true
+			onlyWaits(mirror, source, fsm.GoalSource)
+			onlyWaits(source, mirror, fsm.GoalMirror)
+			w.Step()
+		}
+	}
+
+	for _, pair := range []string{"PENDING_SYNCHRONIZE:REGULAR", "PENDING_SYNCHRONIZE:STOPPED", "PENDING_STOPPED:PENDING_MIRROR", "STOPPED:ACTIVE"} {
+		if !seen[pair] {
+			t.Errorf("the reversals passed through %v, want %s too", seen, pair)
+		}
+	}
 }

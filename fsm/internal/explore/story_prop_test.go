@@ -85,7 +85,7 @@ func TestPlansAreCarriedOut(t *testing.T) {
 // carryOut follows the plan for a goal, and reports whether that had steps.
 func (s *story) carryOut(goal fsm.Goal) bool {
 	plan := func() ([]fsm.PlanStep, error) {
-		return fsm.Plan(fsm.TopicPair{Local: s.now.Half[0], Peer: s.now.Half[1]}, goal, fsm.Conditions{})
+		return fsm.Plan(fsm.TopicPair{Local: s.now.Half[0], Peer: s.now.Half[1]}, goal, fsm.Conditions{AcceptLoss: true})
 	}
 	steps, err := plan()
 	if err != nil && s.deleted {

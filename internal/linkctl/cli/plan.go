@@ -128,7 +128,7 @@ func conditionFlags(fs *flag.FlagSet, unreachable *[]string) func() fsm.Conditio
 	})
 	policy := policyFlags(fs)
 	return func() fsm.Conditions {
-		c := fsm.Conditions{Policy: policy(), NoFailover: *noFailover, NoDeletion: *noDeletion}
+		c := fsm.Conditions{Policy: policy(), AcceptLoss: true, NoFailover: *noFailover, NoDeletion: *noDeletion}
 		if *oneWay {
 			c.Never |= fsm.Bidirectional
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -95,11 +96,11 @@ func TestStoredReversalAtAnyLagDoesNotWait(t *testing.T) {
 	}
 }
 
-func TestPlanJustAfterTheRequestOfAReversalSaysToWait(t *testing.T) {
+func TestPlanJustAfterTheRequestOfAReversalOnlyWaits(t *testing.T) {
 	other := listed(t, row("orders", "PENDING_SYNCHRONIZE"))
-	_, findings := doctor.Plan(ordersOnWest(t, "STOPPED"), nil, fsm.GoalMirror, &doctor.Options{Other: other})
-	if len(findings) != 1 || !strings.HasPrefix(findings[0].Cure, "Wait") {
-		t.Errorf("want the hint to wait, got %+v", findings)
+	steps, findings := doctor.Plan(ordersOnWest(t, "STOPPED"), nil, fsm.GoalMirror, &doctor.Options{Other: other})
+	if len(findings) > 0 || len(steps) == 0 || slices.ContainsFunc(steps, func(s doctor.Step) bool { return !s.Wait }) {
+		t.Errorf("want only waits, got %+v and %+v", steps, findings)
 	}
 }
 

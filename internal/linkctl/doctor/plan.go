@@ -270,6 +270,7 @@ func (p *planner) conditions(linkName string, goal fsm.Goal) fsm.Conditions {
 // linkFacts returns the conditions with the facts that follow from a link's listed configs and mirror topics.
 func (p *planner) linkFacts(linkName string) fsm.Conditions {
 	c := p.options.Conditions
+	c.AcceptLoss = true // mayFollow judges the steps that lose records, and explains them
 	if h := p.health[linkName]; h != nil && h.prefixed {
 		c.Always |= fsm.Prefixed
 	}

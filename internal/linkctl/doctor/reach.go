@@ -137,6 +137,9 @@ func (p *planner) pair(m *mirror) fsm.TopicPair {
 	}
 
 	pair := fsm.LikelyPair(m.status, peer)
+	if m.status == link.MirrorStopped && peer == link.MirrorStopped { // mayFollow rejects the way, and names the order
+		pair.Local, pair.Peer = fsm.LikelyState(peer), fsm.LikelyState(peer)
+	}
 	if h := p.health[m.link]; h != nil && h.state != "" && h.state != link.LinkActive {
 		pair.LocalLink = h.half()
 	}
