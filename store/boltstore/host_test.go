@@ -20,7 +20,9 @@ import (
 // idleServer has no links, so only Tasks is called.
 type idleServer struct{ host.Server }
 
-func (idleServer) Tasks() *host.Tasks { return nil }
+func (idleServer) Tasks() *host.Tasks {
+	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
 
 func TestAFailedSyncFailsLiveness(t *testing.T) {
 	for name, runsBefore := range map[string]time.Duration{"while the host joins": 0, "of a request": 5 * time.Second} {

@@ -28,7 +28,9 @@ type realServer struct {
 	topics realTopics
 }
 
-func (*realServer) Tasks() *host.Tasks { return nil }
+func (*realServer) Tasks() *host.Tasks {
+	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
 
 func (*realServer) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
 

@@ -9,6 +9,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	links "github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -16,7 +17,9 @@ import (
 // idleServer has no links, so only Tasks is called.
 type idleServer struct{ host.Server }
 
-func (idleServer) Tasks() *host.Tasks { return nil }
+func (idleServer) Tasks() *host.Tasks {
+	return &host.Tasks{Own: []links.TaskName{links.TaskTopicConfigsSync}}
+}
 
 func TestAClosedClientFailsLiveness(t *testing.T) {
 	t.Parallel()

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -13,7 +14,9 @@ import (
 // idleServer has no links, so only Tasks is called.
 type idleServer struct{ host.Server }
 
-func (idleServer) Tasks() *host.Tasks { return nil }
+func (idleServer) Tasks() *host.Tasks {
+	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
 
 func TestAClosedPoolFailsLiveness(t *testing.T) {
 	pool := newPool(t, server(t))

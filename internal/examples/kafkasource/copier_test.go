@@ -60,7 +60,9 @@ type recordServer struct {
 }
 
 func (recordServer) GroupActive(context.Context, *host.Job) (bool, error) { return false, nil }
-func (recordServer) Tasks() *host.Tasks                                   { return nil }
+func (recordServer) Tasks() *host.Tasks {
+	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
 
 // The migration example tests the view Everything in this way.
 func TestALogOfRecordsGetsWhatAConsumerGets(t *testing.T) {

@@ -189,7 +189,9 @@ type virtualServer struct {
 	source *kafkasource.Cluster
 }
 
-func (s virtualServer) Tasks() *host.Tasks { return &host.Tasks{Offsets: s} }
+func (s virtualServer) Tasks() *host.Tasks {
+	return &host.Tasks{Offsets: s, Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
 
 func (s virtualServer) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) ([]host.GroupOffset, error) {
 	if remote != nil {

@@ -6,16 +6,19 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
 )
 
-// idleBroker does no task of links.
+// idleBroker does no task of links. It tells the host that it needs no configs.
 type idleBroker struct{ *broker }
 
-func (idleBroker) Tasks() *host.Tasks { return nil }
+func (idleBroker) Tasks() *host.Tasks {
+	return &host.Tasks{Own: []link.TaskName{link.TaskTopicConfigsSync}}
+}
 
 // withoutTasks is a system of two idleBrokers.
 type withoutTasks struct{ system }
@@ -37,7 +40,7 @@ func (s *withoutTasks) Reset(context.Context) error {
 	return nil
 }
 
-// On host.New a task that nothing does is in error, and the sync of configs can't be switched off.
+// A task that nothing does is in error, so the links switch them off. No config does that for the sync of configs.
 func TestAPIWithoutTasks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a check needs half a second")
