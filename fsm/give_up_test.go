@@ -49,10 +49,14 @@ func TestWhichRestoresAFailoverWithdraws(t *testing.T) {
 		"no topic":                {setup, link.TaskRemoteMirrorNotFound, healthy, true},
 		"a group, then an outage": {setup, link.TaskConsumerGroupInUse, down, true},
 		"no reason":               {setup, "", healthy, false},
-		"a paused link":           {setup, "", fsm.HalfState{Health: fsm.Healthy, Paused: true}, false},
+		"a paused link":           {setup, "", fsm.HalfState{Health: fsm.Healthy, Paused: true}, true},
+		"a group, then a pause":   {setup, link.TaskConsumerGroupInUse, fsm.HalfState{Health: fsm.Healthy, Paused: true}, true},
+		"a reason that has ended": {setup, link.TaskNoError, healthy, false},
 		"a group":                 {setup, link.TaskConsumerGroupInUse, healthy, false},
-		"a failing log":           {setup, link.TaskInternalError, healthy, false},
-		"no leader":               {setup, link.TaskUnknownTopicOrPartition, healthy, false},
+		"a failing log":           {setup, link.TaskInternalError, healthy, true},
+		"no leader":               {setup, link.TaskUnknownTopicOrPartition, healthy, true},
+		"more partitions":         {setup, link.TaskInvalidRequest, healthy, true},
+		"a pause after the cut":   {link.MirrorPendingRestore, "", fsm.HalfState{Health: fsm.Healthy, Paused: true}, false},
 		"the cut has begun":       {link.MirrorPendingRestore, link.TaskRemoteLinkNotFound, down, false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -202,8 +202,8 @@ func TestHalvesWithADeletedOrPausedLink(t *testing.T) {
 			"deny-link R delete live-mirrors; settle; link R delete",
 		"no reversal ends over a released source": reverses + "pass PENDING_MIRROR:PENDING_STOPPED; " +
 			"set force on; link L delete; link L create; settle; write L; deny-write R; do R pause",
-		"a paused half does not miss the other one": promoted + "do L truncate-and-restore; link L pause; " +
-			"link R delete; settle; deny L failover mid-restore",
+		"a paused half withdraws its restore": promoted + "do L truncate-and-restore; link L pause; " +
+			"link R delete; settle; do L failover; settle; write L",
 		"a paused half does not follow a failover": reverses + "set group on; settle; link L pause; do R pause; " +
 			"do R failover; settle; deny L failover mid-reverse",
 	} {

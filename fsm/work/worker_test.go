@@ -261,11 +261,11 @@ func TestRejectionsNameTheirCause(t *testing.T) {
 	restoring.must(restoring.east.request(link.TruncateAndRestore))
 
 	for want, err := range map[string]error{
-		"The other cluster has no link 'dr'":    alone.west.request(link.ReverseAndStart),
-		`topic "orders" needs the link`:         alone.west.deleteLink(false),
-		"the name of the source topic is empty": alone.create("").request(),
-		"request the restore on the other one":  failedOver(t).west.request(link.TruncateAndRestore),
-		"once a probe of the link has failed":   restoring.east.request(link.Failover),
+		"The other cluster has no link 'dr'":            alone.west.request(link.ReverseAndStart),
+		`topic "orders" needs the link`:                 alone.west.deleteLink(false),
+		"the name of the source topic is empty":         alone.create("").request(),
+		"request the restore on the other one":          failedOver(t).west.request(link.TruncateAndRestore),
+		"once the link is paused or a probe has failed": restoring.east.request(link.Failover),
 	} {
 		if !errors.Is(err, fsm.ErrRejected) || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error is %v, want a rejection with %q", err, want)

@@ -91,6 +91,17 @@ func (s *copying) createLink(name string, configs ...string) {
 	s.must(err)
 }
 
+// alterLink sets configs of the link dr, which are given as pairs of key and value.
+func (s *copying) alterLink(configs ...string) {
+	s.t.Helper()
+	var changes []link.ConfigChange
+	for pair := range slices.Chunk(configs, 2) {
+		changes = append(changes, link.SetConfig(pair[0], pair[1]))
+	}
+	_, err := s.host.Cluster().AlterLinkConfigs(asAdmin(s.t.Context()), "dr", link.NewAlterConfigsRequest(changes...), nil)
+	s.must(err)
+}
+
 // start begins a new process on the same log and store.
 func (s *copying) start() {
 	s.Copier = host.NewCopier(s.log, func(context.Context, *store.Link) (host.Source, error) { return s.line, nil })

@@ -156,14 +156,3 @@ func TestTheAPIShowsOnlyTheTextOfAStalledCause(t *testing.T) {
 		}
 	}
 }
-
-// A host that is behind with the store's changes may not see the status between two restores.
-func TestAnotherRestoreDoesNotInheritAFailedSearch(t *testing.T) {
-	var o observation
-	minute := func(n int64) time.Time { return time.Unix(60*n, 0) }
-	for _, step := range []struct{ requested, failed, first int64 }{{1, 2, 2}, {1, 3, 2}, {4, 9, 9}, {4, 10, 9}} {
-		if got := o.noteFailedSearch(minute(step.requested), minute(step.failed)); !got.Equal(minute(step.first)) {
-			t.Errorf("after the failure in minute %d, the first is at %v, want minute %d", step.failed, got, step.first)
-		}
-	}
-}

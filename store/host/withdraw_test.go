@@ -17,10 +17,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
-// withConsumers is a server whose consumers never stop, and whose other cluster can go down or fall silent.
+// withConsumers is a server whose consumers run until the test stops them, and whose other cluster can go down or fall silent.
 type withConsumers struct {
 	*copying
-	isDown, isSilent atomic.Bool
+	isDown, isSilent, haveStopped atomic.Bool
 }
 
 func restartWithConsumers(old *copying) *withConsumers {
@@ -40,7 +40,9 @@ func restartWithConsumers(old *copying) *withConsumers {
 	return s
 }
 
-func (*withConsumers) GroupActive(context.Context, *host.Job) (bool, error) { return true, nil }
+func (s *withConsumers) GroupActive(context.Context, *host.Job) (bool, error) {
+	return !s.haveStopped.Load(), nil
+}
 
 func (s *withConsumers) Dial(ctx context.Context, l store.Link) (store.Peer, error) {
 	switch {
@@ -56,8 +58,9 @@ func (s *withConsumers) Dial(ctx context.Context, l store.Link) (store.Peer, err
 func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
 	t.Parallel()
 	for name, lose := range map[string]func(east *withConsumers, west *copying){
-		"down":   func(east *withConsumers, _ *copying) { east.isDown.Store(true) },
-		"silent": func(east *withConsumers, _ *copying) { east.isSilent.Store(true) },
+		"down":          func(east *withConsumers, _ *copying) { east.isDown.Store(true) },
+		"silent":        func(east *withConsumers, _ *copying) { east.isSilent.Store(true) },
+		"a paused link": func(east *withConsumers, _ *copying) { east.alterLink("cluster.link.paused", "true") },
 		"a deleted half": func(_ *withConsumers, west *copying) {
 			west.must(west.host.Cluster().DeleteLink(asAdmin(west.t.Context()), "dr", nil))
 		},
@@ -66,7 +69,7 @@ func TestAFailoverWithdrawsARestoreWhosePeerIsLost(t *testing.T) {
 			west.must(west.host.Cluster().DeleteTopic(west.t.Context(), "t", func(context.Context) error { return remove() }))
 		},
 	} {
-		if !testsize.Full() && name != "silent" && name != "a deleted half" {
+		if !testsize.Full() && name != "silent" && name != "a deleted half" && name != "a paused link" {
 			continue
 		}
 		bubbleRun(t, name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -131,9 +132,16 @@ func todaysAnswers(t *testing.T, recorded json.RawMessage) map[string]string {
 	return answers
 }
 
+// acceptsAFailoverToday lists the moments in which east's restore shows a reason, and east accepted no request when they were
+// recorded. A failover now withdraws such a restore.
+var acceptsAFailoverToday = []string{"f3b813fa/work/restore-unfenced.json/0", "f3b813fa/work/restore-withdrawn.json/5"}
+
 func TestAWorkerGoesOnFromReleasedRows(t *testing.T) {
 	forEachMoment(t, func(t *testing.T, recorded json.RawMessage) {
 		got, want := todaysAnswers(t, recorded), open(t, recorded).Answers
+		if _, name, _ := strings.Cut(t.Name(), "/"); slices.Contains(acceptsAFailoverToday, name) {
+			want["east accepts"] = "failover"
+		}
 		if len(got) != len(want) {
 			t.Errorf("got %d answers, want %d", len(got), len(want))
 		}
