@@ -26,7 +26,7 @@ func TestATickCollectsAPartAndTheNextGoesOn(t *testing.T) {
 		var commits []int
 		for range 3 {
 			s.backend.ResetCounts()
-			s.must(s.cluster.Tick(t.Context(), time.Time{}))
+			s.must(s.seam().Tick(t.Context(), time.Time{}))
 			commits = append(commits, s.backend.Count(faultkv.Commit))
 		}
 		wantValue(t, "commits of the ticks", commits, []int{40, 5, 0})

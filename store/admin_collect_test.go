@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -59,7 +60,7 @@ func TestOpeningAfterInterruptedDeletion(t *testing.T) {
 				t.Errorf("%d records are left after opening", n)
 			}
 			for range 10 {
-				if _, err := c.Tick(t.Context(), time.Time{}); err != nil {
+				if _, err := seam.Of(c).Tick(t.Context(), time.Time{}); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -27,14 +28,14 @@ func TestExportAndDeadlinesPassDamage(t *testing.T) {
 	if _, err := c.CreateMirror(ctx, "M", &link.CreateMirrorRequest{SourceTopicName: "B"}, nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.SourceMissing(ctx, "M", "B", nil); err != nil {
+	if _, err := seam.Of(c).SourceMissing(ctx, "M", "B", nil); err != nil {
 		t.Fatal(err)
 	}
 	for _, topic := range []string{"A", "T", "Z"} {
 		if _, err := c.CreateMirror(ctx, "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := c.SourceMissing(ctx, "L", topic, nil); err != nil {
+		if _, err := seam.Of(c).SourceMissing(ctx, "L", topic, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -68,7 +69,7 @@ func TestExportAndDeadlinesPassDamage(t *testing.T) {
 	if err != nil || len(page.Mirrors) != 2 || page.Mirrors[0].Topic != "A" || page.Mirrors[1].Topic != "Z" {
 		t.Errorf("imported %+v, %v; want A and Z", page.Mirrors, err)
 	}
-	if r, err := c.Tick(ctx, time.Now().Add(time.Hour)); err != nil || r.Failed != 2 {
+	if r, err := seam.Of(c).Tick(ctx, time.Now().Add(time.Hour)); err != nil || r.Failed != 2 {
 		t.Errorf("tick gave %+v, %v; want A and Z to fail", r, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -91,7 +92,7 @@ func TestHostsThatLie(t *testing.T) {
 	w := newWorld(t, nil)
 	w.link(w.a, "L", fromB())
 	w.mirror(w.a, "L", "T")
-	if _, err := w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{-1}}, nil); !errors.Is(err, store.ErrInvalidRequest) {
+	if _, err := seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{-1}}, nil); !errors.Is(err, store.ErrInvalidRequest) {
 		t.Errorf("a report of an offset below 0: %v", err)
 	}
 }
@@ -261,7 +262,7 @@ func TestNumbersUsedUp(t *testing.T) {
 				t.Errorf("%s after stop %d: %v", verb, last, err)
 			}
 		}
-		m, err := c.Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{0}, Facts: fsm.CaughtUp | fsm.Synced}, nil)
+		m, err := seam.Of(c).Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{0}, Facts: fsm.CaughtUp | fsm.Synced}, nil)
 		if err != nil || !m.Writable() || m.State.Sequence != math.MaxUint32 {
 			t.Errorf("a promote after stop %d gave %+v, %v", last, m.State, err)
 		}

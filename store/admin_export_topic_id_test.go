@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
@@ -14,7 +15,7 @@ import (
 func TestExportKeepsTopicID(t *testing.T) {
 	const id = "AAAAAAAAAAAAAAAAAAAABw"
 	s := newBatchScene(t, 2, store.Options{})
-	_, err := s.cluster.Report(t.Context(), "L", "t0000", fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: id}, nil)
+	_, err := seam.Of(s.cluster).Report(t.Context(), "L", "t0000", fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: id}, nil)
 	s.must(err)
 	var doc bytes.Buffer
 	s.must(s.cluster.Export(t.Context(), &doc, nil))

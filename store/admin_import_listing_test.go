@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -273,7 +274,7 @@ func TestImportBothHalvesOfAReverse(t *testing.T) {
 			for _, c := range clusters {
 				page, err := c.Duties(ctx, store.MirrorQuery{})
 				for i := 0; err == nil && i < len(page.Duties); i++ {
-					err = c.Deliver(ctx, page.Duties[i])
+					err = seam.Of(c).Deliver(ctx, page.Duties[i], nil)
 				}
 				if err != nil {
 					t.Fatal(err)
@@ -282,10 +283,10 @@ func TestImportBothHalvesOfAReverse(t *testing.T) {
 		}
 	}
 	deliver()
-	if _, err := a.Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}, nil); err != nil {
+	if _, err := seam.Of(a).Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}, nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := a.Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced, Offsets: []int64{5}}, nil); err != nil {
+	if _, err := seam.Of(a).Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced, Offsets: []int64{5}}, nil); err != nil {
 		t.Fatal(err)
 	}
 	deliver()

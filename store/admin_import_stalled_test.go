@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -30,12 +31,12 @@ func TestTickUndoesAnImportThatHasStalled(t *testing.T) {
 			t.Fatalf("the error is %v", err)
 		}
 
-		r.check(ticking.Tick(t.Context(), time.Time{}))
+		r.check(seam.Of(ticking).Tick(t.Context(), time.Time{}))
 		if len(dump(t, r.store)) == 0 {
 			t.Error("the first Tick has undone an import that might have gone on")
 		}
 		time.Sleep(time.Minute)
-		r.check(ticking.Tick(t.Context(), time.Time{}))
+		r.check(seam.Of(ticking).Tick(t.Context(), time.Time{}))
 		if left := dump(t, r.store); len(left) > 0 {
 			t.Errorf("%d records are left", len(left))
 		}

@@ -11,6 +11,7 @@ import (
 	"testing/iotest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -37,11 +38,11 @@ func full(t testing.TB, keys store.Keyring) *store.Cluster {
 		if verb != "" {
 			_, _ = c.AlterMirror(t.Context(), name, created.Mirror.Topic, verb, nil)
 		} else {
-			_, err = c.SourceMissing(t.Context(), name, created.Mirror.Topic, nil)
+			_, err = seam.Of(c).SourceMissing(t.Context(), name, created.Mirror.Topic, nil)
 			w.must(err)
 		}
 	}
-	_, err = c.Report(t.Context(), "L", "T2", fsm.MirrorEvent{
+	_, err = seam.Of(c).Report(t.Context(), "L", "T2", fsm.MirrorEvent{
 		Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced, Offsets: []int64{1, 2},
 	}, nil)
 	w.must(err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -69,11 +70,11 @@ func TestBackendFailures(t *testing.T) {
 		"alter by name":   func(c *store.Cluster) error { return second(c.AlterMirror(ctx, "L", "T3", link.Pause, nil)) },
 		"alter by rule":   byRule,
 		"report a mirror": func(c *store.Cluster) error {
-			return second(c.Report(ctx, "L", "T3", fsm.MirrorEvent{Name: fsm.EventSourceFailed}, nil))
+			return second(seam.Of(c).Report(ctx, "L", "T3", fsm.MirrorEvent{Name: fsm.EventSourceFailed}, nil))
 		},
-		"miss a source":   func(c *store.Cluster) error { return second(c.SourceMissing(ctx, "L", "T3", nil)) },
-		"drop a topic":    func(c *store.Cluster) error { return c.TopicDeleted(ctx, "T3") },
-		"tick":            func(c *store.Cluster) error { return second(c.Tick(ctx, time.Time{})) },
+		"miss a source":   func(c *store.Cluster) error { return second(seam.Of(c).SourceMissing(ctx, "L", "T3", nil)) },
+		"drop a topic":    func(c *store.Cluster) error { return seam.Of(c).TopicDeleted(ctx, "T3") },
+		"tick":            func(c *store.Cluster) error { return second(seam.Of(c).Tick(ctx, time.Time{})) },
 		"list duties":     func(c *store.Cluster) error { return second(c.Duties(ctx, store.MirrorQuery{})) },
 		"collect":         func(c *store.Cluster) error { return c.Collect(ctx) },
 		"look for damage": func(c *store.Cluster) error { return second(c.Damaged(ctx)) },

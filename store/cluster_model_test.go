@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -257,7 +258,7 @@ func TestNaiveModel(t *testing.T) {
 				if what == "broken" {
 					e = fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}
 				}
-				m, err := c.Report(ctx, name, topic, e, nil)
+				m, err := seam.Of(c).Report(ctx, name, topic, e, nil)
 				if err == nil && what == "broken" && m.State.Status == link.MirrorPendingStopped {
 					return // a failover under way needs no source
 				}
@@ -288,7 +289,7 @@ func TestNaiveModel(t *testing.T) {
 			// What demands a revision that no record has is refused and changes nothing.
 			"report on a stale record": func(rt *rapid.T) {
 				name, topic, never := name.Draw(rt, "link"), topic.Draw(rt, "topic"), &store.WriteOptions{IfRevision: 1 << 40}
-				_, report := c.Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, never)
+				_, report := seam.Of(c).Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, never)
 				_, probe := c.ReportLink(ctx, name, fsm.LinkEvent{Name: fsm.EventLinkFailed}, never)
 				_, task := c.ReportTask(ctx, name, store.TaskReport{Task: link.TaskTopicConfigsSync, Event: fsm.EventTaskError}, never)
 				want := kv.ErrConflict

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -257,7 +258,7 @@ func (h *history) logins(id string, backend kv.Backend) (list []string) {
 	links, err := c.ListLinks(ctx, store.PageQuery{})
 	h.must(err)
 	for _, l := range links.Links {
-		h.must(second(c.Probe(ctx, l.Name)))
+		h.must(second(seam.Of(c).Probe(ctx, l.Name)))
 	}
 	return list
 }

@@ -19,6 +19,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -271,12 +272,12 @@ func drawMethod(t *rapid.T, h *history, id string) (string, storeMethod) {
 		"PeerTopic": {call: func(ctx context.Context, c *store.Cluster) (string, error) {
 			return show(c.PeerTopic(ctx, l.ID, topic))
 		}},
-		"Probe": {call: func(ctx context.Context, c *store.Cluster) (string, error) { return show(c.Probe(ctx, "L")) }},
+		"Probe": {call: func(ctx context.Context, c *store.Cluster) (string, error) { return show(seam.Of(c).Probe(ctx, "L")) }},
 		"Duties": {call: func(ctx context.Context, c *store.Cluster) (string, error) {
 			return show(c.Duties(ctx, store.MirrorQuery{}))
 		}},
 		"SourceMissing": {call: func(ctx context.Context, c *store.Cluster) (string, error) {
-			return show(c.SourceMissing(ctx, "L", topic, nil))
+			return show(seam.Of(c).SourceMissing(ctx, "L", topic, nil))
 		}},
 	}
 	name := rapid.SampledFrom(slices.Sorted(maps.Keys(methods))).Draw(t, "method")
@@ -313,7 +314,7 @@ func runOnCopy(h *history, id, exported string, method storeMethod, n int) (run 
 		if err := next(); err != nil {
 			return store.TopicInfo{}, err
 		}
-		return h.Cluster(id).Topics().Topic(ctx, name)
+		return seam.Of(h.Cluster(id)).Topics().Topic(ctx, name)
 	}
 	c, err := store.New(id, kvtest.Faulty(disk, func(kvtest.Call) kvtest.Fault { return kvtest.Fault{Err: next()} }), &store.Options{
 		Host: h.opts.Host, MaxBatch: h.opts.MaxBatch, Keyring: h.opts.Keyring, Now: h.Now, Rand: rand.NewChaCha8([32]byte{}),
@@ -418,7 +419,7 @@ func showCluster(t *rapid.T, to *bytes.Buffer, c *store.Cluster, backend kv.Back
 	for _, op := range []link.Operation{link.OpGetLink, link.OpListLinks, link.OpListConfigs, link.OpListMirrors} {
 		showReply(t, to, c.Do(ctx, store.Call{Operation: op, Link: "L"}))
 	}
-	probed, err := c.Probe(ctx, "L")
+	probed, err := seam.Of(c).Probe(ctx, "L")
 	fmt.Fprintf(to, "%+v %v\n", probed, err)
 
 	page, err := backend.Scan(ctx, kv.Range{Limit: 1 << 20})

@@ -29,7 +29,7 @@ func (s *scripted) reportLosses(list ...store.Loss) {
 	}
 	losses.List, losses.Found, losses.Suspicion = list, foundEnds, "it was behind"
 	state.FirstOffsets, state.Losses = []int64{0, 0}, &losses
-	s.must(s.cluster.ReportCopy(s.t.Context(), s.anyDuty(), state))
+	s.must(s.seam().ReportCopy(s.t.Context(), s.anyDuty(), state))
 }
 
 func (s *scripted) acceptLoss() (store.Mirror, error) {
@@ -71,7 +71,7 @@ func TestTheTextOfALossFollowsItsOffsets(t *testing.T) {
 func TestALossWithoutOffsetsStaysUntilItIsAccepted(t *testing.T) {
 	runScripted(t, "beside a hole that passes", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		s.must(s.cluster.ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
+		s.must(s.seam().ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
 		s.reportLosses(hole)
 		s.reportLosses()
 		wantValue(t, "text", s.mirror().Copy.Loss, "a gap")
@@ -86,7 +86,7 @@ func TestALossWithoutOffsetsStaysUntilItIsAccepted(t *testing.T) {
 		s.makeActive()
 		s.reportLosses(hole)
 		text := s.mirror().Copy.Loss
-		s.must(s.cluster.ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: text}))
+		s.must(s.seam().ReportCopy(t.Context(), s.anyDuty(), store.CopyState{Loss: text}))
 		wantValue(t, "text", s.mirror().Copy.Loss, text)
 	})
 }
@@ -107,7 +107,7 @@ func TestAVerbUnderALoss(t *testing.T) {
 		s.reportLosses(hole)
 		wantErrorIs(t, second(s.report(drained)), fsm.ErrRejected)
 
-		s.must(s.cluster.ReportReason(t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "Lost: a hole"}))
+		s.must(s.seam().ReportReason(t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: link.TaskErrorUnknown, ErrorMessage: "Lost: a hole"}))
 		s.reportLosses()
 		wantValue(t, "reason after the loss has passed", s.mirror().State.Transition, "")
 		s.must(s.report(drained))
@@ -181,7 +181,7 @@ func TestImpossibleLossesAreRejected(t *testing.T) {
 		s.makeActive()
 		for _, loss := range []store.Loss{{Kind: "new"}, {Partition: -1}, {From: 5, To: 3}, {From: -1}, {Count: -1}} {
 			state := store.CopyState{Losses: &store.Losses{List: []store.Loss{loss}}}
-			wantErrorIs(t, second(s.cluster.ReportCopy(t.Context(), s.anyDuty(), state)), store.ErrInvalidRequest)
+			wantErrorIs(t, second(s.seam().ReportCopy(t.Context(), s.anyDuty(), state)), store.ErrInvalidRequest)
 		}
 	})
 	runScripted(t, "in an export", func(t *testing.T, s *scripted) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -29,7 +30,7 @@ func TestReadsAreOfOneTime(t *testing.T) {
 	gone := func(s *scene) error {
 		return s.somebody.DeleteLink(ctx, "L", &store.DeleteLinkOptions{Force: true})
 	}
-	missing := func(s *scene) (store.Mirror, error) { return s.victim.SourceMissing(ctx, "L", "T0", nil) }
+	missing := func(s *scene) (store.Mirror, error) { return seam.Of(s.victim).SourceMissing(ctx, "L", "T0", nil) }
 	find := func(s *scene) (store.Mirror, error) { return s.victim.FindMirror(ctx, "T0") }
 	verb := func(v link.Verb) func(s *scene) (store.Mirror, error) {
 		return func(s *scene) (store.Mirror, error) {
@@ -58,7 +59,7 @@ func TestReadsAreOfOneTime(t *testing.T) {
 			_, err := s.somebody.AlterLinkConfigs(ctx, "L", pausing(true), nil)
 			return err
 		}, do: func(s *scene) (store.Mirror, error) {
-			return s.victim.Report(ctx, "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+			return seam.Of(s.victim).Report(ctx, "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 		}, err: fsm.ErrRejected},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
 	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 )
 

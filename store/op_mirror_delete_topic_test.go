@@ -29,7 +29,7 @@ func TestADeletionCountsOnlyIfTopicsConfirmsIt(t *testing.T) {
 			s.must(s.create())
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventPartitionsAdded, TopicID: c.storedID}))
 			s.local, s.localErr = c.now, c.err
-			wantErrorIs(t, s.cluster.TopicDeleted(t.Context(), "T"), c.err)
+			wantErrorIs(t, s.seam().TopicDeleted(t.Context(), "T"), c.err)
 			wantValue(t, "status", s.mirror().Status, c.want)
 		})
 	}
@@ -54,7 +54,7 @@ func TestDeleteTopicReportsOnlyTheLogThatItDeleted(t *testing.T) {
 			err := s.cluster.DeleteTopic(t.Context(), "T", func(ctx context.Context) error {
 				s.local = store.TopicInfo{}
 				if c.createdAgain {
-					wantErrorIs(t, s.cluster.TopicDeleted(ctx, "T"), nil)
+					wantErrorIs(t, s.seam().TopicDeleted(ctx, "T"), nil)
 					s.must(s.create())
 				}
 				return c.deleteErr

@@ -3,6 +3,7 @@ package store_test
 import (
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -11,7 +12,7 @@ import (
 // topic is nobody's or another's by the time they are written, nothing is left to do.
 func TestTopicDeletedMeanwhile(t *testing.T) {
 	ctx := t.Context()
-	drop := func(s *scene) { s.must(s.somebody.TopicDeleted(ctx, "T0")) }
+	drop := func(s *scene) { s.must(seam.Of(s.somebody).TopicDeleted(ctx, "T0")) }
 	for name, meanwhile := range map[string]func(s *scene){
 		"by another": drop,
 		"changes hands": func(s *scene) {
@@ -32,7 +33,7 @@ func TestTopicDeletedMeanwhile(t *testing.T) {
 				r.Once(faultkv.Get, before, func() { meanwhile(s) })
 				c, err := store.New("a", r, &store.Options{Dialer: dialer{s.b}})
 				s.must(err)
-				s.must(c.TopicDeleted(ctx, "T0"))
+				s.must(seam.Of(c).TopicDeleted(ctx, "T0"))
 				m, err := s.somebody.FindMirror(ctx, "T0")
 				if name != "changes hands" {
 					matches(t, err, store.ErrMirrorNotFound)
@@ -51,6 +52,6 @@ func TestTheDeletionOfARegularTopicNeedsOneRead(t *testing.T) {
 	matches(t, err, nil)
 
 	backend.ResetCounts()
-	matches(t, c.TopicDeleted(t.Context(), "T"), nil)
+	matches(t, seam.Of(c).TopicDeleted(t.Context(), "T"), nil)
 	wantValue(t, "requests", backend.Count(faultkv.Requests), 1)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -93,7 +94,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 	find := store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T0"}
 	stopped := *f.Topic
 	*f.Topic = store.PeerTopic{LinkID: link.ID{1}, Exists: true, Status: fsm.Regular}
-	if err := c.Deliver(t.Context(), find); err != nil {
+	if err := seam.Of(c).Deliver(t.Context(), find, nil); err != nil {
 		t.Fatal(err)
 	}
 	if m, err := c.GetMirror(t.Context(), "L", "T0"); err != nil || m.State.Transition != link.TaskRemoteMirrorNotFound {
@@ -101,7 +102,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 	}
 	*f.Topic = stopped
 	find.Facts = fsm.GroupActive
-	if err := c.Deliver(t.Context(), find); err != nil {
+	if err := seam.Of(c).Deliver(t.Context(), find, nil); err != nil {
 		t.Fatal(err)
 	}
 	if m, err := c.GetMirror(t.Context(), "L", "T0"); err != nil || m.State.Transition != link.TaskConsumerGroupInUse {
@@ -114,14 +115,14 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 		for _, e := range []fsm.MirrorEvent{
 			{Name: fsm.EventOffsetsAgreed, Offsets: []int64{5}, Sequence: 1}, {Name: fsm.EventTruncated},
 		} {
-			if _, err := c.Report(t.Context(), "L", "T0", e, nil); err != nil {
+			if _, err := seam.Of(c).Report(t.Context(), "L", "T0", e, nil); err != nil {
 				t.Error(err)
 			}
 		}
 		if _, err := c.AlterMirror(t.Context(), "L", "T0", link.Failover, nil); err != nil {
 			t.Error(err)
 		}
-		if _, err := c.Report(t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{7}}, nil); err != nil {
+		if _, err := seam.Of(c).Report(t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{7}}, nil); err != nil {
 			t.Error(err)
 		}
 		f.Topic.Sequence, f.Topic.HighSequence, f.Topic.StopOffsets = 9, 9, []int64{6}
@@ -130,7 +131,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 		}
 	})
 	for i, want := range []link.MirrorStatus{link.MirrorPendingSetupForRestore, link.MirrorPendingRestore} {
-		if err := c.Deliver(t.Context(), find); err != nil {
+		if err := seam.Of(c).Deliver(t.Context(), find, nil); err != nil {
 			t.Fatal(err)
 		}
 		if m, err := c.GetMirror(t.Context(), "L", "T0"); err != nil || m.Status != want || i == 1 && m.State.StopOffsets[0] != 6 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -141,7 +142,7 @@ func TestAHostAsksAboutTopicsConcurrentlyWithoutBatches(t *testing.T) {
 		peer.Topic = &store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1}
 		cluster, err := store.New("a", newBackend(), &store.Options{Dialer: peer, MaxBatch: 1})
 		matches(t, err, nil)
-		cluster.AllowBatches()
+		seam.Of(cluster).AllowBatches()
 		matches(t, second(cluster.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 
 		peer.inUse = make(chan struct{}, 10)

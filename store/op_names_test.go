@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -36,7 +37,7 @@ func TestLongNamesNameNothing(t *testing.T) {
 	matches(t, err, store.ErrMirrorNotFound)
 	_, err = c.FindMirror(ctx, long)
 	matches(t, err, store.ErrMirrorNotFound)
-	_, err = c.SourceMissing(ctx, "L", long, nil)
+	_, err = seam.Of(c).SourceMissing(ctx, "L", long, nil)
 	matches(t, err, store.ErrMirrorNotFound)
 	if topic, err := c.PeerTopic(ctx, created.Link.ID, long); err != nil || topic.Status != fsm.Regular {
 		t.Errorf("to a peer it is %+v, %v", topic, err)
@@ -49,7 +50,7 @@ func TestNameWithSlash(t *testing.T) {
 	if _, err := c.CreateLink(t.Context(), "L", fromB(), skipRemote()); err != nil {
 		t.Fatal(err)
 	}
-	_, err := c.Report(t.Context(), "L", "no/topic", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+	_, err := seam.Of(c).Report(t.Context(), "L", "no/topic", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 	if r := refusal(t, err); !strings.Contains(r.Message, "'no/topic'") {
 		t.Errorf("got %s", r.Message)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -149,7 +150,7 @@ func TestSlicesOfCallers(t *testing.T) {
 	_, err := w.a.AlterMirror(t.Context(), "L", "T", link.Failover, nil)
 	w.must(err)
 	given := []int64{7}
-	m, err := w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: given}, nil)
+	m, err := seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: given}, nil)
 	w.must(err)
 	want := export(t, w.a, nil)
 	given[0], m.State.StopOffsets[0] = 8, 9

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -53,7 +54,7 @@ func TestFenceIsNotAnsweredByALinkOfTheSameName(t *testing.T) {
 		w.must(err)
 		for _, d := range page.Duties {
 			if d.Kind == fsm.AskPeerToReverse {
-				w.must(w.a.Deliver(ctx, d))
+				w.must(seam.Of(w.a).Deliver(ctx, d, nil))
 			}
 		}
 		if m, err := w.b.GetMirror(ctx, "L", "T"); err != nil || m.Status != link.MirrorPendingMirror {
@@ -182,13 +183,13 @@ func TestDutyOfALinkThatWasMadeAnew(t *testing.T) {
 		t.Errorf("%+v of the old link, %+v of the new one", old, now)
 	}
 	for _, d := range []store.Duty{old, now} {
-		if err := c.Deliver(ctx, d); err != nil {
+		if err := seam.Of(c).Deliver(ctx, d, nil); err != nil {
 			t.Error(err)
 		}
 	}
 	if len(requests) != 1 || requests[0].LinkID != now.LinkID {
 		t.Errorf("the peer was asked %+v, want the new link's request alone", requests)
 	}
-	_, err := c.Report(ctx, old.Link, old.Topic, fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}, &store.WriteOptions{IfRevision: old.Revision})
+	_, err := seam.Of(c).Report(ctx, old.Link, old.Topic, fsm.MirrorEvent{Name: fsm.EventSynchronized, Facts: fsm.CaughtUp}, &store.WriteOptions{IfRevision: old.Revision})
 	matches(t, err, kv.ErrConflict)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -25,7 +26,7 @@ func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
 		defer working.Wait()
 		defer cancel()
 		working.Go(func() {
-			for _, err := range s.cluster.Work(ctx) {
+			for _, err := range seam.Of(s.cluster).Work(ctx, nil) {
 				if err != nil {
 					t.Error(err)
 				}

@@ -55,7 +55,7 @@ func TestConfirmationsOfThePeer(t *testing.T) {
 	})
 	runScripted(t, "a probe needs one, even without the other half", func(t *testing.T, s *scripted) {
 		s.confirmations, s.peer.HalfErr = 0, store.ErrLinkNotFound
-		s.must(s.cluster.Probe(t.Context(), "L"))
+		s.must(s.seam().Probe(t.Context(), "L"))
 		wantValue(t, "confirmations", s.confirmations, 1)
 	})
 	for pause, want := range map[time.Duration]int{999 * time.Millisecond: 0, time.Second: 1} {
@@ -80,7 +80,7 @@ func TestAProbeChecksTheClusterID(t *testing.T) {
 	for id, want := range map[string]fsm.Event{"b": fsm.EventProbeOK, "a": fsm.EventRemoteError, "c": fsm.EventRemoteError, "": fsm.EventProbeFailed} {
 		runScripted(t, "id="+id, func(t *testing.T, s *scripted) {
 			*s.peer.ID = id
-			result, err := s.cluster.Probe(t.Context(), "L")
+			result, err := s.seam().Probe(t.Context(), "L")
 			wantErrorIs(t, err, nil)
 			wantValue(t, "event", result.Event, want)
 		})

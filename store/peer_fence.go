@@ -34,7 +34,7 @@ func withPatience(ctx context.Context, patience time.Duration) (context.Context,
 	return context.WithTimeout(ctx, patience)
 }
 
-// fenceWaiters are the requests of peers that wait for the report of a fence. The view of [Cluster.Work]
+// fenceWaiters are the requests of peers that wait for the report of a fence. The view of [hostSeam.Work]
 // wakes them, whichever host has reported. The zero value is ready.
 type fenceWaiters struct {
 	byTopic sync.Map // of workID to *fenceWaiter

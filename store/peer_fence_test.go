@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -35,7 +36,7 @@ func TestPeerWaitsForTheFence(t *testing.T) {
 				ask(fsm.EventPeerReverse, sequence, "")
 				ask(fsm.EventPeerReverse, sequence, "")
 				for range 2 {
-					if _, err := c.Report(ctx, "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced}, nil); err != nil {
+					if _, err := seam.Of(c).Report(ctx, "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced}, nil); err != nil {
 						t.Fatal(err)
 					}
 				}

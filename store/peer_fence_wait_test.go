@@ -29,10 +29,10 @@ func TestARequestWaitsBrieflyForItsFence(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeOrdinary()
-			s.startWork(s.cluster.Work(t.Context()))
+			s.startWork(s.seam().Work(t.Context(), nil))
 			request := store.PeerRequest{LinkID: scriptedLinkID, Topic: "T", Event: fsm.EventPeerReverse, Sequence: 1}
 			if c.batches {
-				s.cluster.AllowBatches()
+				s.seam().AllowBatches()
 			}
 			if c.repeated {
 				s.must(s.receive(request))

@@ -14,12 +14,12 @@ import (
 	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/seam"
 )
 
 // scripted is cluster a with the bidirectional link L. The test sets the answers of the peer and the log of topic T,
@@ -81,7 +81,7 @@ func (s *scripted) seam() seam.Store { return seam.Of(s.cluster) }
 
 func (s *scripted) link() *store.Link {
 	s.t.Helper()
-	l, err := s.seam().GetLink(s.t.Context(), "L")
+	l, err := s.seam().ReadLink(s.t.Context(), "L")
 	s.must(l, err)
 	return &l
 }
@@ -113,7 +113,7 @@ func (*scripted) anyDuty() store.Duty { return store.Duty{Link: "L", Topic: "T"}
 
 func (s *scripted) deliver(kind fsm.DutyKind) error {
 	s.t.Helper()
-	return s.cluster.Deliver(s.t.Context(), s.duty(kind))
+	return seam.Of(s.cluster).Deliver(s.t.Context(), s.duty(kind), nil)
 }
 
 func (s *scripted) create() (store.MirrorResult, error) {
@@ -125,7 +125,7 @@ func (s *scripted) alter(verb link.Verb) (store.MirrorResult, error) {
 }
 
 func (s *scripted) report(e fsm.MirrorEvent) (store.Mirror, error) {
-	return s.cluster.Report(s.t.Context(), "L", "T", e, nil)
+	return seam.Of(s.cluster).Report(s.t.Context(), "L", "T", e, nil)
 }
 
 // receive handles a request of the peer about T.
@@ -207,8 +207,8 @@ func (s *scripted) fenceAndFindOffsets() {
 }
 
 // startWork follows a loop of the work until the test ends.
-func (s *scripted) startWork(work iter.Seq2[store.Work, error]) *workLoop {
-	l := &workLoop{state: loopState{has: map[string]store.Work{}}}
+func (s *scripted) startWork(work iter.Seq2[seam.Work, error]) *workLoop {
+	l := &workLoop{state: loopState{has: map[string]seam.Work{}}}
 	var ended sync.WaitGroup
 	s.t.Cleanup(ended.Wait)
 	ended.Go(func() {

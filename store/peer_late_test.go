@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -24,9 +25,9 @@ func (w *world) reverse() {
 	w.t.Helper()
 	_, err := w.a.AlterMirror(w.t.Context(), "L", "T", link.ReverseAndStart, nil)
 	w.must(err)
-	w.must(w.a.Deliver(w.t.Context(), w.duty(w.a, fsm.AskPeerToReverse)))
+	w.must(seam.Of(w.a).Deliver(w.t.Context(), w.duty(w.a, fsm.AskPeerToReverse), nil))
 	for _, e := range []fsm.Event{fsm.EventSynchronized, fsm.EventDrained} {
-		_, err := w.a.Report(w.t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: fsm.CaughtUp | fsm.Synced}, nil)
+		_, err := seam.Of(w.a).Report(w.t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: fsm.CaughtUp | fsm.Synced}, nil)
 		w.must(err)
 	}
 }
@@ -73,14 +74,14 @@ func TestAnotherStopNeedsComparedLogs(t *testing.T) {
 		w := pairOf(newWorld(t, &clustertest.ClusterOptions{Store: checked}))
 		_, err := w.a.AlterMirror(t.Context(), "L", "T", link.ReverseAndStart, nil)
 		w.must(err)
-		w.must(w.a.Deliver(t.Context(), w.duty(w.a, fsm.AskPeerToReverse)))
+		w.must(seam.Of(w.a).Deliver(t.Context(), w.duty(w.a, fsm.AskPeerToReverse), nil))
 		_, err = w.a.AlterMirror(t.Context(), "L", "T", link.Failover, nil)
 		w.must(err)
-		_, err = w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+		_, err = seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 		w.must(err)
 		d := w.duty(w.b, fsm.WaitForPeer)
 		d.Facts |= facts
-		w.must(w.b.Deliver(t.Context(), d))
+		w.must(seam.Of(w.b).Deliver(t.Context(), d, nil))
 		if got := w.stored(w.b); got != want {
 			t.Errorf("%v: the fenced topic became %s, want %s", facts, got, want)
 		}
@@ -98,7 +99,7 @@ func TestDeleteLinkWaitsForOwedNews(t *testing.T) {
 	prefix := link.SetConfig("cluster.link.prefix", "p.")
 	_, err := w.a.AlterLinkConfigs(t.Context(), "L", link.NewAlterConfigsRequest(prefix), nil)
 	matches(t, err, store.ErrLinkInUse)
-	w.must(w.a.Deliver(t.Context(), w.duty(w.a, fsm.TellPeerStopped)))
+	w.must(seam.Of(w.a).Deliver(t.Context(), w.duty(w.a, fsm.TellPeerStopped), nil))
 	_, err = w.a.AlterLinkConfigs(t.Context(), "L", link.NewAlterConfigsRequest(prefix), nil)
 	w.must(err)
 	w.must(w.a.DeleteLink(t.Context(), "L", nil))

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -46,7 +47,9 @@ func newProbing(t *testing.T) *probing {
 	return p
 }
 
-func (p *probing) probe(ctx context.Context) { matches(p.t, second(p.Probe(ctx, "L")), nil) }
+func (p *probing) probe(ctx context.Context) {
+	matches(p.t, second(seam.Of(p.Cluster).Probe(ctx, "L")), nil)
+}
 
 func (p *probing) mirror(topic string) error {
 	return second(p.CreateMirror(p.t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: topic}, nil))

@@ -25,11 +25,11 @@ func TestARejectedReverseIsRenewedOnlyIfItsFenceWasReleased(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeReversing()
-			duty := s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[1]
+			duty := s.startWork(s.seam().Work(t.Context(), nil)).after(0).has["T"].Duties[1]
 			s.peer.ReplyErr, s.peer.Topic.HighSequence = fsm.ErrRejected, 1
 			c.edit(s.peer.Topic)
 
-			err := s.cluster.Deliver(t.Context(), duty)
+			err := s.seam().Deliver(t.Context(), duty, nil)
 			wantValue(t, "the duty remains", errors.Is(err, store.ErrNotYet), c.attempt == 1)
 			wantValue(t, "attempt", s.mirror().State.Attempt, c.attempt)
 			wantValue(t, "reason", s.mirror().State.Transition, c.reason)
@@ -55,7 +55,7 @@ func TestAdoptSequence(t *testing.T) {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.peer.Topic.HighSequence = 2
 			s.makeActive()
-			s.must(s.cluster.SourceMissing(t.Context(), "L", "T", nil))
+			s.must(s.seam().SourceMissing(t.Context(), "L", "T", nil))
 
 			wantErrorIs(t, second(s.seam().AdoptSequence(t.Context(), new(s.mirror()), c.offered)), c.err)
 			wantValue(t, "sequence", s.mirror().State.Sequence, c.stored)

@@ -161,7 +161,7 @@ func (d divergence) refusal(topic string) error {
 func (c *Cluster) holdRestore(ctx context.Context, m *mirrorRecord, d *Duty, found divergence) error {
 	report := *d
 	report.Revision = m.Revision
-	held, err := c.ReportReason(ctx, report, link.LinkTaskError{
+	held, err := c.seam().ReportReason(ctx, report, link.LinkTaskError{
 		ErrorCode:    link.TaskInvalidRequest,
 		ErrorMessage: found.Error() + "; nothing was cut, and a failover withdraws the restore; to mirror the topic again, " + cureOfDivergence,
 	})

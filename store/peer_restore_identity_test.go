@@ -104,7 +104,7 @@ func TestAResumedRestoreTruncatesOnlyTheFencedLog(t *testing.T) {
 			s.fenceAndFindOffsets()
 			s.local = c.now
 
-			may, err := s.cluster.MayResume(t.Context(), s.duty(fsm.Truncate))
+			may, err := s.seam().MayResume(t.Context(), s.duty(fsm.Truncate))
 			wantErrorIs(t, err, nil)
 			wantValue(t, "MayResume", may, c.may)
 			wantValue(t, "FAILED", s.mirror().Status == link.MirrorFailed, !c.may)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -80,7 +81,7 @@ func TestRestoreWaitsIfPartitionsAreAddedAfterTheVerb(t *testing.T) {
 
 	findOffsets := func(want string) {
 		t.Helper()
-		matches(t, c.Deliver(t.Context(), store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}), nil)
+		matches(t, seam.Of(c).Deliver(t.Context(), store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}, nil), nil)
 		m, err := c.GetMirror(t.Context(), "L", "T")
 		if got := fmt.Sprintf("%s %q %v", m.Status, m.State.Transition, m.State.StopOffsets); err != nil || got != want {
 			t.Errorf("got %s, want %s; %v", got, want, err)
@@ -101,7 +102,7 @@ func TestRestoreCopiesALogAgainThatWasCompacted(t *testing.T) {
 	c, _ := standalone(t, store.Options{Topics: topics}, peer)
 	matches(t, second(c.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 	matches(t, second(c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)), nil)
-	matches(t, c.Deliver(t.Context(), store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}), nil)
+	matches(t, seam.Of(c).Deliver(t.Context(), store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}, nil), nil)
 
 	m, err := c.GetMirror(t.Context(), "L", "T")
 	if err != nil || !slices.Equal(m.State.StopOffsets, []int64{0}) {

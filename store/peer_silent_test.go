@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -106,7 +107,7 @@ func TestSilentPeer(t *testing.T) {
 
 				for range 5 {
 					ctx, cancel := context.WithTimeout(t.Context(), row.deadline)
-					_, err := c.Probe(ctx, "L")
+					_, err := seam.Of(c).Probe(ctx, "L")
 					if err != nil && ctx.Err() == nil || peer.dialed.Err() == nil {
 						t.Errorf("got %v; the Dialer's context has %v", err, peer.dialed.Err())
 					}
@@ -137,7 +138,7 @@ func TestSilentPeerIsUnreachableForOperations(t *testing.T) {
 				return errors.New(err.Error())
 			}
 			ask := fsm.Duty{Kind: fsm.AskPeerToReverse, Sequence: m.State.Attempt}
-			return c.Deliver(context.Background(), store.Duty{Duty: ask, Link: "L", Topic: "T0"})
+			return seam.Of(c).Deliver(context.Background(), store.Duty{Duty: ask, Link: "L", Topic: "T0"}, nil)
 		},
 	} {
 		t.Run(mute, func(t *testing.T) {
@@ -176,10 +177,10 @@ func TestDeliverAfterAChangeOfTheMirror(t *testing.T) {
 		want   error
 	}{
 		"still due": {func(c *store.Cluster) error {
-			return second(c.SourceMissing(context.Background(), "L", "T0", nil))
+			return second(seam.Of(c).SourceMissing(context.Background(), "L", "T0", nil))
 		}, store.ErrNotYet},
 		"no longer due": {func(c *store.Cluster) error {
-			return second(c.Report(context.Background(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
+			return second(seam.Of(c).Report(context.Background(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
 		}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -188,11 +189,11 @@ func TestDeliverAfterAChangeOfTheMirror(t *testing.T) {
 				peer.onInbound = func() { matches(t, row.change(c), nil) }
 				matches(t, second(c.AlterMirror(t.Context(), "L", "T0", link.ReverseAndStart, nil)), nil)
 
-				for w, err := range c.Work(t.Context()) {
+				for w, err := range seam.Of(c).Work(t.Context(), nil) {
 					matches(t, err, nil)
 					for _, d := range w.Duties {
 						if d.Kind == fsm.AskPeerToReverse {
-							if err := c.Deliver(t.Context(), d); !errors.Is(err, row.want) {
+							if err := seam.Of(c).Deliver(t.Context(), d, nil); !errors.Is(err, row.want) {
 								t.Errorf("got %v, want %v", err, row.want)
 							}
 							return

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -59,7 +60,7 @@ func TestDeliverTwiceAndLate(t *testing.T) {
 		t.Helper()
 		d := w.duty(c, kind)
 		for range 2 {
-			w.must(c.Deliver(t.Context(), d))
+			w.must(seam.Of(c).Deliver(t.Context(), d, nil))
 		}
 		if c == w.a {
 			delivered = append(delivered, d)
@@ -67,7 +68,7 @@ func TestDeliverTwiceAndLate(t *testing.T) {
 	}
 	report := func(e fsm.Event, facts fsm.Facts) {
 		t.Helper()
-		_, err := w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: facts}, nil)
+		_, err := seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: facts}, nil)
 		w.must(err)
 	}
 	want := func(a, b link.MirrorStatus) {
@@ -88,7 +89,7 @@ func TestDeliverTwiceAndLate(t *testing.T) {
 	deliver(w.a, fsm.TellPeerStopped)
 	want(link.MirrorStopped, link.MirrorActive)
 	for _, d := range delivered {
-		w.must(w.a.Deliver(t.Context(), d))
+		w.must(seam.Of(w.a).Deliver(t.Context(), d, nil))
 	}
 	want(link.MirrorStopped, link.MirrorActive)
 	page, err := w.a.Duties(t.Context(), store.MirrorQuery{})
@@ -118,11 +119,11 @@ func TestDeliverForALinkThatIsGone(t *testing.T) {
 	if now.Sequence != old.Sequence || now.LinkID == old.LinkID {
 		t.Fatalf("%+v is due, and was %+v", now, old)
 	}
-	w.must(w.a.Deliver(t.Context(), old))
+	w.must(seam.Of(w.a).Deliver(t.Context(), old, nil))
 	if got := w.stored(w.b); got != fsm.Regular {
 		t.Errorf("the old duty made the peer's topic %s", got)
 	}
-	w.must(w.a.Deliver(t.Context(), now))
+	w.must(seam.Of(w.a).Deliver(t.Context(), now, nil))
 	if got := w.stored(w.b); got != link.MirrorPendingMirror {
 		t.Errorf("the duty that is due made the peer's topic %s", got)
 	}
@@ -133,12 +134,12 @@ func TestWaitForPeerFindsTheStop(t *testing.T) {
 	w := pair(t)
 	_, err := w.a.AlterMirror(t.Context(), "L", "T", link.ReverseAndPause, nil)
 	w.must(err)
-	w.must(w.a.Deliver(t.Context(), w.duty(w.a, fsm.AskPeerToReverse)))
+	w.must(seam.Of(w.a).Deliver(t.Context(), w.duty(w.a, fsm.AskPeerToReverse), nil))
 	for _, e := range []fsm.Event{fsm.EventSynchronized, fsm.EventDrained} {
-		_, err := w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: fsm.CaughtUp | fsm.Synced}, nil)
+		_, err := seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: fsm.CaughtUp | fsm.Synced}, nil)
 		w.must(err)
 	}
-	w.must(w.b.Deliver(t.Context(), w.duty(w.b, fsm.WaitForPeer)))
+	w.must(seam.Of(w.b).Deliver(t.Context(), w.duty(w.b, fsm.WaitForPeer), nil))
 	if got := w.stored(w.b); got != link.MirrorPaused {
 		t.Errorf("the fenced topic became %s, want PAUSED", got)
 	}
@@ -208,14 +209,14 @@ func TestInboundRefusals(t *testing.T) {
 func TestReportRefusals(t *testing.T) {
 	w := pair(t)
 	for _, e := range []fsm.Event{fsm.EventCreate, fsm.EventPromote, fsm.EventPeerStopped, fsm.EventLinkDeleted, "dance"} {
-		_, err := w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e}, nil)
+		_, err := seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e}, nil)
 		matches(t, err, store.ErrInvalidRequest)
 	}
-	_, err := w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventTruncated}, nil)
+	_, err := seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventTruncated}, nil)
 	w.must(err) // known already
-	_, err = w.a.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+	_, err = seam.Of(w.a).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	matches(t, err, fsm.ErrRejected)
-	_, err = w.a.Report(t.Context(), "M", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+	_, err = seam.Of(w.a).Report(t.Context(), "M", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	matches(t, err, store.ErrLinkNotFound)
 }
 
@@ -228,10 +229,10 @@ func TestDeliverToAPeerThatIsAway(t *testing.T) {
 	before, err := w.a.GetMirror(t.Context(), "L", "T")
 	w.must(err)
 	w.sim.Cut("a", "b")
-	matches(t, w.a.Deliver(t.Context(), d), store.ErrPeerUnreachable)
+	matches(t, seam.Of(w.a).Deliver(t.Context(), d, nil), store.ErrPeerUnreachable)
 	w.sim.Heal("a", "b")
 	w.sim.SetRefused("a", "b", true)
-	matches(t, w.a.Deliver(t.Context(), d), store.ErrPeerRefused)
+	matches(t, seam.Of(w.a).Deliver(t.Context(), d, nil), store.ErrPeerRefused)
 	after, err := w.a.GetMirror(t.Context(), "L", "T")
 	w.must(err)
 	if after.Revision != before.Revision {
@@ -239,7 +240,7 @@ func TestDeliverToAPeerThatIsAway(t *testing.T) {
 	}
 	w.sim.SetRefused("a", "b", false)
 	w.must(w.b.DeleteLink(t.Context(), "L", nil))
-	w.must(w.a.Deliver(t.Context(), d))
+	w.must(seam.Of(w.a).Deliver(t.Context(), d, nil))
 	stalled, err := w.a.GetMirror(t.Context(), "L", "T")
 	w.must(err)
 	if stalled.State.Transition != link.TaskRemoteLinkNotFound {

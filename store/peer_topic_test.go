@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -61,12 +62,12 @@ func TestPeerTopicIsOfOneTime(t *testing.T) {
 	mirror := func(name string) func(s *scene) error {
 		return func(s *scene) error { return s.createMirror(s.somebody, name, "T0") }
 	}
-	drop := func(s *scene) error { return s.somebody.TopicDeleted(ctx, "T0") }
+	drop := func(s *scene) error { return seam.Of(s.somebody).TopicDeleted(ctx, "T0") }
 	stop := func(name string) func(s *scene) error {
 		return func(s *scene) error {
 			_, err := s.somebody.AlterMirror(ctx, name, "T0", link.Failover, nil)
 			if err == nil {
-				_, err = s.somebody.Report(ctx, name, "T0", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{7}}, nil)
+				_, err = seam.Of(s.somebody).Report(ctx, name, "T0", fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{7}}, nil)
 			}
 			return err
 		}

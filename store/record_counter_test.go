@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -75,7 +76,7 @@ func TestCountsAreTrue(t *testing.T) {
 				_, _ = w.a.AlterMirror(ctx, "L", rapid.SampledFrom(topics).Draw(rt, "topic"), rapid.SampledFrom(link.Verbs()).Draw(rt, "verb"), nil)
 			},
 			"report": func(rt *rapid.T) {
-				_, _ = w.a.Report(ctx, "L", rapid.SampledFrom(topics).Draw(rt, "topic"), fsm.MirrorEvent{
+				_, _ = seam.Of(w.a).Report(ctx, "L", rapid.SampledFrom(topics).Draw(rt, "topic"), fsm.MirrorEvent{
 					Name:  rapid.SampledFrom([]fsm.Event{fsm.EventSourceFailed, fsm.EventDrained, fsm.EventDeleteTopic}).Draw(rt, "event"),
 					Error: link.MirrorSourceTopicIDChanged, Offsets: []int64{0},
 				}, nil)
@@ -107,7 +108,7 @@ func TestCountsUnderConcurrency(t *testing.T) {
 				t.Error(err)
 			}
 			if i%2 == 0 {
-				if err := w.a.TopicDeleted(ctx, topic); err != nil {
+				if err := seam.Of(w.a).TopicDeleted(ctx, topic); err != nil {
 					t.Error(err)
 				}
 			}
@@ -142,7 +143,7 @@ func TestLinkWithoutCount(t *testing.T) {
 		t.Helper()
 		_, err := c.AlterMirror(ctx, "L", topic, link.Failover, nil)
 		if err == nil {
-			_, err = c.Report(ctx, "L", topic, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}, nil)
+			_, err = seam.Of(c).Report(ctx, "L", topic, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}, nil)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -94,7 +95,7 @@ func TestIndexFollows(t *testing.T) {
 		return func() error { _, err := s.victim.AlterMirror(ctx, "L", "T1", verb, nil); return err }
 	}
 	report := func(e fsm.MirrorEvent) func() error {
-		return func() error { _, err := s.victim.Report(ctx, "L", "T1", e, nil); return err }
+		return func() error { _, err := seam.Of(s.victim).Report(ctx, "L", "T1", e, nil); return err }
 	}
 	long := make([]int64, 1000)
 	for i := range long {
@@ -103,7 +104,7 @@ func TestIndexFollows(t *testing.T) {
 	for i, step := range []func() error{
 		alter(link.Pause), alter(link.Resume), alter(link.Pause), alter(link.Resume), alter(link.Promote),
 		report(fsm.MirrorEvent{Name: fsm.EventStalled, Transition: link.TaskInternalError}),
-		func() error { _, err := s.victim.SourceMissing(ctx, "L", "T1", nil); return err },
+		func() error { _, err := seam.Of(s.victim).SourceMissing(ctx, "L", "T1", nil); return err },
 		report(fsm.MirrorEvent{Name: fsm.EventSourceBack}),
 		alter(link.Failover),
 		report(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: long}),

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -136,12 +137,12 @@ func (w *wild) act(ctx context.Context, c *store.Cluster) {
 		}
 		for _, d := range page.Duties {
 			if name := done[d.Kind]; name != "" {
-				_, _ = c.Report(ctx, d.Link, d.Topic, event(name), nil)
+				_, _ = seam.Of(c).Report(ctx, d.Link, d.Topic, event(name), nil)
 			}
-			_ = c.Deliver(ctx, d)
+			_ = seam.Of(c).Deliver(ctx, d, nil)
 		}
 	case "report":
-		_, _ = c.Report(ctx, "L", topic, event(rapid.SampledFrom([]fsm.Event{
+		_, _ = seam.Of(c).Report(ctx, "L", topic, event(rapid.SampledFrom([]fsm.Event{
 			fsm.EventSourceFailed, fsm.EventStalled, fsm.EventPartitionsAdded, fsm.EventOffsetsAgreed, fsm.EventDeleteTopic,
 		}).Draw(w.t, "event")), nil)
 	case "link":
@@ -153,8 +154,8 @@ func (w *wild) act(ctx context.Context, c *store.Cluster) {
 			Task: link.TaskNames()[3], Event: fsm.EventTaskError, Error: link.TaskErrorCode(w.text("task error", "")), Message: w.text("message", ""),
 		}, nil)
 	case "missing":
-		_, _ = c.SourceMissing(ctx, "L", topic, nil)
-		_, _ = c.Tick(ctx, w.now())
+		_, _ = seam.Of(c).SourceMissing(ctx, "L", topic, nil)
+		_, _ = seam.Of(c).Tick(ctx, w.now())
 	case "inbound":
 		half, _ := c.Half(ctx, "L")
 		for _, name := range []fsm.Event{fsm.EventPeerReverse, fsm.EventPeerStopped} {
@@ -206,10 +207,10 @@ func TestWhateverIsSaidCanBeRead(t *testing.T) {
 		must("ListMirrors", err)
 		for _, m := range page.Mirrors {
 			if _, err := c.AlterMirror(ctx, "L", m.Topic, link.Failover, nil); err == nil {
-				_, err = c.Report(ctx, "L", m.Topic, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}, nil)
+				_, err = seam.Of(c).Report(ctx, "L", m.Topic, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}, nil)
 				must("failing over", err)
 			}
-			must("deleting a topic", c.TopicDeleted(ctx, m.Topic))
+			must("deleting a topic", seam.Of(c).TopicDeleted(ctx, m.Topic))
 		}
 		must("DeleteLink", c.DeleteLink(ctx, "L", nil))
 	})
@@ -266,7 +267,7 @@ func TestImportOfNumbersThatNoRecordTakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.SourceMissing(ctx, "L", "T", nil); err != nil {
+	if _, err := seam.Of(c).SourceMissing(ctx, "L", "T", nil); err != nil {
 		t.Error(err)
 	}
 	if damage, err := c.Damaged(ctx); err != nil || len(damage) > 0 {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -71,7 +72,7 @@ func mirrorOfSize(t *testing.T, w *world, config link.Config) bool {
 		{Name: fsm.EventDrained, Offsets: slices.Repeat([]int64{math.MaxInt64}, 10_000)},
 		{Name: fsm.EventDeleteTopic},
 	} {
-		_, err := w.a.Report(ctx, "L", "T", e, nil)
+		_, err := seam.Of(w.a).Report(ctx, "L", "T", e, nil)
 		w.must(err)
 	}
 	return true

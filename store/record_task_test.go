@@ -7,7 +7,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"

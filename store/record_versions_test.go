@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -77,7 +78,7 @@ func TestNewerFieldsSurvive(t *testing.T) {
 		}
 	}
 	report := func(e fsm.MirrorEvent) func() (any, error) {
-		return func() (any, error) { return c.Report(ctx, "L", "p.T", e, nil) }
+		return func() (any, error) { return seam.Of(c).Report(ctx, "L", "p.T", e, nil) }
 	}
 	verb := func(v link.Verb) func() (any, error) {
 		return func() (any, error) { return c.AlterMirror(ctx, "L", "p.T", v, nil) }
@@ -103,8 +104,8 @@ func TestNewerFieldsSurvive(t *testing.T) {
 		{"reseal", func() (any, error) { keys.rotate("two"); return c.Reseal(ctx, nil) }, "c/a/l/"},
 		{"pause", verb(link.Pause), "c/a/m/"},
 		{"resume", verb(link.Resume), "c/a/m/"},
-		{"miss the source", func() (any, error) { return c.SourceMissing(ctx, "L", "p.T", nil) }, "c/a/m/"},
-		{"tick", func() (any, error) { now = now.Add(time.Hour); return c.Tick(ctx, now) }, "c/a/m/"},
+		{"miss the source", func() (any, error) { return seam.Of(c).SourceMissing(ctx, "L", "p.T", nil) }, "c/a/m/"},
+		{"tick", func() (any, error) { now = now.Add(time.Hour); return seam.Of(c).Tick(ctx, now) }, "c/a/m/"},
 		{"failover", verb(link.Failover), "c/a/m/"},
 		{"drained", report(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{5}}), "c/a/q/"},
 	} {

@@ -17,17 +17,17 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 	active, reversing := (*scripted).makeActive, (*scripted).makeReversing
 	reason := func(code link.TaskErrorCode, text string) func(*scripted) {
 		return func(s *scripted) {
-			s.must(s.cluster.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: text}))
+			s.must(s.seam().ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: text}))
 		}
 	}
 	const wayOut = " Accept the loss on the server, request a failover, or delete the mirror topic and create it again."
 	slow := reason(link.TaskInternalError, "a slow disk")
 	loss := func(s *scripted) {
-		s.must(s.cluster.ReportCopy(s.t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
+		s.must(s.seam().ReportCopy(s.t.Context(), s.anyDuty(), store.CopyState{Loss: "a gap"}))
 	}
 	failedProbe := func(s *scripted) {
 		s.peer.HalfErr = errNoRoute
-		s.must(s.cluster.Probe(s.t.Context(), "L"))
+		s.must(s.seam().Probe(s.t.Context(), "L"))
 	}
 	failover := func(s *scripted) { s.must(s.alter(link.Failover)) }
 	promote := func(s *scripted) { s.must(s.alter(link.Promote)) }
@@ -36,7 +36,7 @@ func TestTheAPIExplainsWhyATopicWaits(t *testing.T) {
 		s.makeRestoring()
 		s.fenceAndFindOffsets()
 		s.local.ID = "new"
-		s.must(s.cluster.MayResume(s.t.Context(), s.duty(fsm.Truncate)))
+		s.must(s.seam().MayResume(s.t.Context(), s.duty(fsm.Truncate)))
 	}
 
 	for name, c := range map[string]struct {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -21,7 +22,7 @@ import (
 func TestManyShortBodies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, testsize.Of(3000, 10_000), memstore.New(nil))
-		s.body = func(string, *store.Work) { time.Sleep(time.Millisecond) }
+		s.body = func(string, *seam.Work) { time.Sleep(time.Millisecond) }
 		ctx, cancel := context.WithCancel(t.Context())
 		s.host(ctx, "a", "a", s.b)
 		time.Sleep(time.Second)
@@ -39,7 +40,7 @@ func TestManyShortBodies(t *testing.T) {
 func TestManyStops(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t, 1000, memstore.New(nil))
-		s.body = func(_ string, w *store.Work) {
+		s.body = func(_ string, w *seam.Work) {
 			if w.Stop {
 				time.Sleep(10 * time.Millisecond) // what is on its way to the broker
 			}
@@ -97,7 +98,7 @@ func TestTermsGrow(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var mu sync.Mutex
 		var terms []kv.Revision
-		s.body = func(_ string, w *store.Work) {
+		s.body = func(_ string, w *seam.Work) {
 			mu.Lock()
 			defer mu.Unlock()
 			if len(w.Duties) > 0 {

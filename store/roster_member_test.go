@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -83,7 +84,7 @@ type site struct {
 	*crew
 	all  sync.WaitGroup
 	errs map[string]error
-	body func(name string, w *store.Work) // what the loop's body does
+	body func(name string, w *seam.Work) // what the loop's body does
 }
 
 func newSite(t *testing.T, n int, b kv.Backend) *site {
@@ -107,7 +108,7 @@ func (s *site) host(ctx context.Context, name, process string, b kv.Backend) {
 			s.t.Error(err)
 			return
 		}
-		for w, err := range c.Work(ctx) {
+		for w, err := range seam.Of(c).Work(ctx, nil) {
 			if err != nil {
 				s.mu.Lock()
 				s.errs[process] = err
@@ -126,7 +127,7 @@ func (s *site) host(ctx context.Context, name, process string, b kv.Backend) {
 }
 
 // quietly notes who has what.
-func (s *site) quietly(w *store.Work, process string) {
+func (s *site) quietly(w *seam.Work, process string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	topic := w.Mirror.Topic
@@ -294,7 +295,7 @@ func TestStoreIsRestored(t *testing.T) {
 		net := newLine(s.b)
 		var mu sync.Mutex
 		duties := map[string]store.Duty{}
-		s.body = func(_ string, w *store.Work) {
+		s.body = func(_ string, w *seam.Work) {
 			mu.Lock()
 			defer mu.Unlock()
 			delete(duties, w.Mirror.Topic)
@@ -324,7 +325,7 @@ func TestStoreIsRestored(t *testing.T) {
 		mu.Lock()
 		due := 0
 		for _, d := range duties {
-			ok, err := c.Due(ctx, d)
+			ok, err := seam.Of(c).Due(ctx, d)
 			if err != nil {
 				t.Error(err)
 			}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -37,13 +38,13 @@ func TestSlowHostStaysOutWhileAnotherIsAlive(t *testing.T) {
 				if gaps := secondsWithAGap(healthy, 21, 120); gaps > 0 {
 					t.Errorf("the healthy host lacked work in %d of 120 seconds", gaps)
 				}
-				if _, err := slow.WorkOutage(); err == nil {
+				if _, err := seam.Of(slow).WorkOutage(); err == nil {
 					t.Error("the slow host shows no outage")
 				}
 
 				r.setRoundTrip(path, 0)
 				s := other.after(10 * time.Second)
-				if _, err := slow.WorkOutage(); err != nil || len(s.has) == 0 {
+				if _, err := seam.Of(slow).WorkOutage(); err != nil || len(s.has) == 0 {
 					t.Errorf("after the repair, the host has %d works and the outage %v", len(s.has), err)
 				}
 			})

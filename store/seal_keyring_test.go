@@ -56,7 +56,7 @@ func TestWorkYieldsATopicAgainWhenItsKeyArrives(t *testing.T) {
 	runScripted(t, "a new key", func(t *testing.T, s *scripted) {
 		keys := &keyService{current: "1"}
 		s.restart(func(o *store.Options) { o.Keyring = keys })
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		keys.down.Store(true)
 
 		s.restart(func(o *store.Options) { o.Keyring = &keyService{current: "2"} })

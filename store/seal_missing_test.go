@@ -84,7 +84,7 @@ func TestStartWithoutKeys(t *testing.T) {
 
 		answer = func(id string) ([]byte, error) { return bytes.Repeat([]byte(id), 32), nil }
 		s.must(s.alter(link.Resume))
-		wantValue(t, "the secret", revealed(s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Mirror.Configs, skip), "secret")
+		wantValue(t, "the secret", revealed(s.startWork(s.seam().Work(t.Context(), nil)).after(0).has["T"].Mirror.Configs, skip), "secret")
 	})
 
 	withSealedTopic("a key is not missed after another process has replaced it", func(t *testing.T, s *scripted) {
@@ -95,7 +95,7 @@ func TestStartWithoutKeys(t *testing.T) {
 			return bytes.Repeat([]byte(id), 32), nil
 		}))
 		first := s.seam()
-		s.startWork(s.cluster.Work(t.Context())).after(5 * time.Second)
+		s.startWork(s.seam().Work(t.Context(), nil)).after(5 * time.Second)
 		wantErrorIs(t, second(first.KeyOutage()), errDown)
 
 		s.startWithoutKeys(&keyService{current: "2"})
@@ -133,7 +133,7 @@ func TestASlowKeyringCountsAsBack(t *testing.T) {
 	} {
 		runScripted(t, name+", with Work", func(t *testing.T, s *scripted) {
 			s.startWithoutKeys(keys)
-			s.startWork(s.cluster.Work(t.Context())).after(62 * time.Second)
+			s.startWork(s.seam().Work(t.Context(), nil)).after(62 * time.Second)
 			wantErrorIs(t, second(s.seam().KeyOutage()), nil)
 			time.Sleep(time.Minute) // the other calls end
 		})
@@ -149,7 +149,7 @@ func TestASlowKeyringCountsAsBack(t *testing.T) {
 	runScripted(t, "a slow error is shown", func(t *testing.T, s *scripted) {
 		errDenied := errors.New("denied")
 		s.startWithoutKeys(waitingKeys(func(ctx context.Context) error { return errors.Join(sleep.For(ctx, 15*time.Second), errDenied) }))
-		s.startWork(s.cluster.Work(t.Context())).after(time.Minute)
+		s.startWork(s.seam().Work(t.Context(), nil)).after(time.Minute)
 		wantErrorIs(t, second(s.seam().KeyOutage()), errDenied)
 	})
 }
@@ -178,7 +178,7 @@ func TestCallsOfAHangingKeyringDoNotPileUp(t *testing.T) {
 				<-ctx.Done()
 				return ctx.Err()
 			}))
-			s.startWork(s.cluster.Work(t.Context())).after(time.Until(back))
+			s.startWork(s.seam().Work(t.Context(), nil)).after(time.Until(back))
 			wantErrorIs(t, second(s.seam().KeyOutage()), store.ErrSealed)
 			if n := hanging.Load(); n > tt.maxCalls {
 				t.Errorf("after an hour %d calls hang, want at most %d", n, tt.maxCalls)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -69,7 +70,7 @@ func TestUnknownTopicConfigsAreSealed(t *testing.T) {
 	c := secretTopic(t, b, keys)
 	for _, e := range []fsm.Event{fsm.EventSourceFailed, fsm.EventDeleteTopic} { // also in notes and indexes
 		hasSecretTopic(t, c, "Zq-secret")
-		if _, err := c.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Error: link.MirrorSourceTopicMayBeDeleted}, nil); err != nil {
+		if _, err := seam.Of(c).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Error: link.MirrorSourceTopicMayBeDeleted}, nil); err != nil {
 			t.Fatal(err)
 		}
 		if strings.Contains(bytesOf(t, b), "Zq-secret") {

@@ -12,7 +12,7 @@ type Topics interface {
 }
 
 // Topics returns [Options].Topics, which may be nil.
-func (c *Cluster) Topics() Topics { return c.opts.Topics }
+func (s hostSeam) Topics() Topics { return s.c.opts.Topics }
 
 // UnknownOffset is the offset of a partition that can't be read now, for example because it has no leader.
 const UnknownOffset = -1

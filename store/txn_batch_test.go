@@ -17,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
@@ -112,7 +113,7 @@ func (s *batchScene) open(b kv.Backend, opts store.Options) *store.Cluster {
 	opts.Dialer, opts.Rand = dialer{source}, strings.NewReader("the id of link L")
 	c, err := store.New("a", b, &opts)
 	s.must(err)
-	c.AllowBatches()
+	seam.Of(c).AllowBatches()
 	return c
 }
 
@@ -219,7 +220,7 @@ func TestFailoverOfAll(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 				defer cancel()
 				var reports sync.WaitGroup
-				for w, err := range s.cluster.Work(ctx) {
+				for w, err := range seam.Of(s.cluster).Work(ctx, nil) {
 					s.must(err)
 					for _, d := range w.Duties {
 						reports.Go(func() {
@@ -540,7 +541,7 @@ func TestFaultOfABatchStaysWithItsTopics(t *testing.T) {
 		from, to, code int
 	}{
 		"the topic is deleted": {func(_ *batchScene, other *store.Cluster) error {
-			_, err := other.Report(context.Background(), "L", "t0040", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+			_, err := seam.Of(other).Report(context.Background(), "L", "t0040", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 			return err
 		}, 40, 41, 404},
 		"the link changes": {func(_ *batchScene, other *store.Cluster) error {

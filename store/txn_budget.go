@@ -17,7 +17,7 @@ const (
 
 // budgeted is a backend with a limit on the calls that run at one time. A backend has few connections and
 // serves its callers in turn, so a confirmation of the membership, which is exempt, waits for at most that
-// many calls. Further calls wait here. There is no limit in a process that has never begun [Cluster.Work].
+// many calls. Further calls wait here. There is no limit in a process that has never begun [hostSeam.Work].
 type budgeted struct {
 	observed
 	// running has a place for each call.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -121,7 +122,7 @@ func TestIntrusions(t *testing.T) {
 			just: func(s *scene) error {
 				_, err := s.somebody.AlterMirror(s.t.Context(), "L", "T0", link.Failover, nil)
 				if err == nil {
-					_, err = s.somebody.Report(s.t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+					_, err = seam.Of(s.somebody).Report(s.t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 				}
 				return err
 			},
@@ -219,17 +220,17 @@ func TestIntrusionIntoDeliver(t *testing.T) {
 		_, err := c.AlterMirror(t.Context(), "L", "T", link.Failover, nil)
 		w.must(err)
 	})
-	w.must(c.Deliver(t.Context(), d))
+	w.must(seam.Of(c).Deliver(t.Context(), d, nil))
 	m, err := c.GetMirror(t.Context(), "L", "T")
 	w.must(err)
 	if m.State.Status != link.MirrorPendingStopped || m.State.PeerFenced {
 		t.Errorf("got %+v", m.State)
 	}
 	// The mirror is gone, and with it what was asked for.
-	w.must(c.TopicDeleted(t.Context(), "T"))
+	w.must(seam.Of(c).TopicDeleted(t.Context(), "T"))
 	before, err := w.b.FindMirror(t.Context(), "T")
 	w.must(err)
-	w.must(c.Deliver(t.Context(), d))
+	w.must(seam.Of(c).Deliver(t.Context(), d, nil))
 	after, err := w.b.FindMirror(t.Context(), "T")
 	w.must(err)
 	if before.Revision != after.Revision {

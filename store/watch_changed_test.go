@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -49,11 +50,11 @@ func TestChangedIsTheWatch(t *testing.T) {
 	w.must(err)
 	_, err = c.AlterLinkConfigs(ctx, "L", pausing(false), nil)
 	w.must(err)
-	_, err = c.SourceMissing(ctx, "L", "U", nil)
+	_, err = seam.Of(c).SourceMissing(ctx, "L", "U", nil)
 	w.must(err)
-	_, err = c.Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+	_, err = seam.Of(c).Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	w.must(err)
-	w.must(c.TopicDeleted(ctx, "U"))
+	w.must(seam.Of(c).TopicDeleted(ctx, "U"))
 	w.must(c.DeleteLink(ctx, "L", nil))
 	_, err = c.CreateLink(ctx, "M", fromB(), nil)
 	w.must(err)

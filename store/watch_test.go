@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -82,10 +83,10 @@ func TestWatchTellsOldAndNew(t *testing.T) {
 	w.must(err)
 	_, err = c.AlterMirror(ctx, "L", "T", link.Failover, nil)
 	w.must(err)
-	_, err = c.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+	_, err = seam.Of(c).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	w.must(err)
-	w.must(c.TopicDeleted(t.Context(), "U"))
-	_, err = c.Report(t.Context(), "L", "V", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil) // an ordinary topic
+	w.must(seam.Of(c).TopicDeleted(t.Context(), "U"))
+	_, err = seam.Of(c).Report(t.Context(), "L", "V", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil) // an ordinary topic
 	w.must(err)
 	w.must(c.DeleteLink(ctx, "L", nil))
 	_, err = c.CreateLink(ctx, "M", fromB(), nil)
@@ -236,11 +237,11 @@ func TestWatchIsTheStore(t *testing.T) {
 				_, _ = w.a.AlterMirror(t.Context(), name.Draw(rt, "link"), topic.Draw(rt, "topic"), rapid.SampledFrom(link.Verbs()).Draw(rt, "verb"), nil)
 			},
 			"missing": func(rt *rapid.T) {
-				_, _ = w.a.SourceMissing(t.Context(), name.Draw(rt, "link"), topic.Draw(rt, "topic"), nil)
+				_, _ = seam.Of(w.a).SourceMissing(t.Context(), name.Draw(rt, "link"), topic.Draw(rt, "topic"), nil)
 			},
 			"report": func(rt *rapid.T) {
 				e := rapid.SampledFrom([]fsm.Event{fsm.EventDrained, fsm.EventSourceFailed, fsm.EventDeleteTopic, fsm.EventSourceBack}).Draw(rt, "event")
-				_, _ = w.a.Report(t.Context(), name.Draw(rt, "link"), topic.Draw(rt, "topic"), fsm.MirrorEvent{Name: e}, nil)
+				_, _ = seam.Of(w.a).Report(t.Context(), name.Draw(rt, "link"), topic.Draw(rt, "topic"), fsm.MirrorEvent{Name: e}, nil)
 			},
 			"delete": func(rt *rapid.T) {
 				_ = w.a.DeleteLink(t.Context(), name.Draw(rt, "link"), &store.DeleteLinkOptions{Force: rapid.Bool().Draw(rt, "force")})

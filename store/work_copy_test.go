@@ -3,6 +3,7 @@ package store_test
 import (
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -27,7 +28,7 @@ func TestAReasonIsWrittenIfItDiffers(t *testing.T) {
 			}
 			report := func(reason link.LinkTaskError) store.Mirror {
 				duty := store.Duty{Link: "L", Topic: "T", Revision: stored().Revision}
-				w.must(second(w.a.ReportReason(t.Context(), duty, reason)))
+				w.must(second(seam.Of(w.a).ReportReason(t.Context(), duty, reason)))
 				return stored()
 			}
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -88,10 +89,10 @@ func TestTickOfLinkThatDecided(t *testing.T) {
 	for name, row := range map[string]struct {
 		paused bool
 		change *link.AlterConfigsRequest
-		want   store.TickResult
+		want   seam.TickResult
 	}{
-		"shorter time-out": {false, shorter, store.TickResult{Failed: 2}},
-		"resumed":          {true, pausing(false), store.TickResult{Failed: 1, Next: start.Add(15 * time.Minute)}},
+		"shorter time-out": {false, shorter, seam.TickResult{Failed: 2}},
+		"resumed":          {true, pausing(false), seam.TickResult{Failed: 1, Next: start.Add(15 * time.Minute)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			now := start

@@ -6,6 +6,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -42,7 +43,7 @@ func (c *clocks) until(most time.Duration, processes ...*store.Cluster) time.Dur
 	c.t.Helper()
 	for end := c.at + most; c.at < end; c.at += time.Second {
 		for _, s := range processes {
-			_, err := s.Tick(c.t.Context(), time.Time{})
+			_, err := seam.Of(s).Tick(c.t.Context(), time.Time{})
 			c.must(err)
 		}
 		if m, err := c.somebody.GetMirror(c.t.Context(), "L", "T0"); err != nil || m.Status == link.MirrorFailed {

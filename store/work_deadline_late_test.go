@@ -24,10 +24,10 @@ func TestALateTickNeedsASecondOne(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
-			s.must(s.cluster.SourceMissing(t.Context(), "L", "T", nil))
+			s.must(s.seam().SourceMissing(t.Context(), "L", "T", nil))
 			for _, pause := range c.pauses {
 				time.Sleep(pause)
-				s.must(s.cluster.Tick(t.Context(), time.Time{}))
+				s.must(s.seam().Tick(t.Context(), time.Time{}))
 			}
 			wantValue(t, "status", s.mirror().Status, c.want)
 		})
@@ -68,7 +68,7 @@ func TestOnlyATopicThatNeedsItsSourceGetsADeadline(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)
-			m, err := s.cluster.SourceMissing(t.Context(), "L", "T", nil)
+			m, err := s.seam().SourceMissing(t.Context(), "L", "T", nil)
 			wantErrorIs(t, err, nil)
 			wantValue(t, "SourceMissing", m.SourceMissing, c.want)
 		})

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -32,9 +33,9 @@ func timed(t testing.TB, topics int, configs ...string) (c *store.Cluster, now *
 	return c, &clock
 }
 
-func tick(t testing.TB, c *store.Cluster, now time.Time, failed int) store.TickResult {
+func tick(t testing.TB, c *store.Cluster, now time.Time, failed int) seam.TickResult {
 	t.Helper()
-	r, err := c.Tick(t.Context(), now)
+	r, err := seam.Of(c).Tick(t.Context(), now)
 	if err != nil || r.Failed != failed {
 		t.Fatalf("at %s: %+v and %v, want %d failed", now, r, err, failed)
 	}
@@ -43,7 +44,7 @@ func tick(t testing.TB, c *store.Cluster, now time.Time, failed int) store.TickR
 
 func missing(t testing.TB, c *store.Cluster, topic string) store.Mirror {
 	t.Helper()
-	m, err := c.SourceMissing(t.Context(), "L", topic, nil)
+	m, err := seam.Of(c).SourceMissing(t.Context(), "L", topic, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +65,7 @@ func TestMissingSource(t *testing.T) {
 	if next := tick(t, c, *now, 0).Next; !next.Equal(now.Add(4 * time.Minute)) {
 		t.Errorf("the next is due at %s", next)
 	}
-	if _, err := c.Report(t.Context(), "L", "T1", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil); err != nil {
+	if _, err := seam.Of(c).Report(t.Context(), "L", "T1", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil); err != nil {
 		t.Fatal(err)
 	}
 	tick(t, c, now.Add(4*time.Minute-time.Millisecond), 0)
@@ -79,10 +80,10 @@ func TestMissingSource(t *testing.T) {
 	if _, err := c.CreateLink(t.Context(), "M", fromB(), nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.SourceMissing(t.Context(), "M", "T0", nil); !errors.Is(err, store.ErrMirrorNotFound) {
+	if _, err := seam.Of(c).SourceMissing(t.Context(), "M", "T0", nil); !errors.Is(err, store.ErrMirrorNotFound) {
 		t.Errorf("another link's topic: %v", err)
 	}
-	if _, err := c.SourceMissing(t.Context(), "L", "none", nil); !errors.Is(err, store.ErrMirrorNotFound) {
+	if _, err := seam.Of(c).SourceMissing(t.Context(), "L", "none", nil); !errors.Is(err, store.ErrMirrorNotFound) {
 		t.Error(err)
 	}
 	if m := missing(t, c, "T0"); m.Status != link.MirrorFailed {
@@ -127,7 +128,7 @@ func TestDeadlinesAreKeptOnce(t *testing.T) {
 	w.must(err)
 	tick(t, c, clock, 0)
 	kept("left over", 1)
-	_, err = c.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil)
+	_, err = seam.Of(c).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil)
 	w.must(err)
 	kept("back", 0)
 	missing(t, c, "T")
@@ -137,7 +138,7 @@ func TestDeadlinesAreKeptOnce(t *testing.T) {
 	for _, key := range []string{"c/a/t/x", "c/a/t/x/0/T", "c/a/t/AAECAwQFBgcICQoLDA0ODw/x/T"} {
 		rev, err := b.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: key, Value: []byte{1}}}})
 		w.must(err)
-		if _, err := c.Tick(t.Context(), clock); !errors.Is(err, store.ErrRecord) {
+		if _, err := seam.Of(c).Tick(t.Context(), clock); !errors.Is(err, store.ErrRecord) {
 			t.Errorf("%s: %v", key, err)
 		}
 		_, err = b.Commit(t.Context(), kv.Txn{If: []kv.Condition{{Key: key, Revision: rev}}, Ops: []kv.Op{{Key: key, Delete: true}}})
@@ -258,7 +259,7 @@ func TestDeadlinesFreeze(t *testing.T) {
 		rt.Repeat(map[string]func(*rapid.T){
 			"": func(rt *rapid.T) {
 				for _, at := range ticks {
-					if _, err := c.Tick(t.Context(), *at); err != nil {
+					if _, err := seam.Of(c).Tick(t.Context(), *at); err != nil {
 						rt.Fatal(err)
 					}
 				}

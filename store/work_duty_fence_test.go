@@ -25,13 +25,13 @@ func TestOnlyALoneNamelessProcessAssumesAFence(t *testing.T) {
 			s.peer.Topic.Sequence = 2 // a failover, so the logs must be compared after the fence
 			s.must(s.receive(store.PeerRequest{Event: fsm.EventPeerReverse, Sequence: 1}))
 			if c.othersWork {
-				s.startWork(s.cluster.Work(t.Context()))
+				s.startWork(s.seam().Work(t.Context(), nil))
 			}
 			s.restart(func(o *store.Options) { o.Host = c.host })
 
 			duty := s.duty(fsm.WaitForPeer)
 			duty.Facts = fsm.LocalPrefixOfPeer
-			wantErrorIs(t, s.cluster.Deliver(t.Context(), duty), nil)
+			wantErrorIs(t, s.seam().Deliver(t.Context(), duty, nil), nil)
 			wantValue(t, "status", s.mirror().Status, c.want)
 		})
 	}
@@ -39,7 +39,7 @@ func TestOnlyALoneNamelessProcessAssumesAFence(t *testing.T) {
 
 func TestANamelessProcessAwaitsTheFenceOfOtherHosts(t *testing.T) {
 	runScripted(t, "a restore", func(t *testing.T, s *scripted) {
-		s.startWork(s.cluster.Work(t.Context()))
+		s.startWork(s.seam().Work(t.Context(), nil))
 		s.restart(withoutHostName)
 		s.makeRestoring()
 		wantValue(t, "Unfenced", s.mirror().State.Unfenced, true)
@@ -65,7 +65,7 @@ func TestDeliverStoresWhatTheAnswerShows(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.peer.HalfErr = store.ErrLinkNotFound
-			s.must(s.cluster.Probe(t.Context(), "L"))
+			s.must(s.seam().Probe(t.Context(), "L"))
 			wantValue(t, "task before", s.link().Tasks[3].State, link.TaskInError)
 			s.peer.HalfErr = nil
 			answer(s)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -22,16 +23,16 @@ func TestDeliverOnlyWhatIsDue(t *testing.T) {
 	for _, kind := range []fsm.DutyKind{fsm.TellPeerStopped, fsm.TellPeerAborted, fsm.WaitForPeer, fsm.FindTruncationOffsets} {
 		other := d
 		other.Kind = kind
-		if err := w.a.Deliver(t.Context(), other); err != nil {
+		if err := seam.Of(w.a).Deliver(t.Context(), other, nil); err != nil {
 			t.Errorf("%s is not due, and gives %v", kind, err)
 		}
 	}
 	late := d
 	late.Sequence--
-	if err := w.a.Deliver(t.Context(), late); err != nil {
+	if err := seam.Of(w.a).Deliver(t.Context(), late, nil); err != nil {
 		t.Errorf("what was due before gives %v", err)
 	}
-	matches(t, w.a.Deliver(t.Context(), d), store.ErrPeerUnreachable)
+	matches(t, seam.Of(w.a).Deliver(t.Context(), d, nil), store.ErrPeerUnreachable)
 }
 
 var errOdd = errors.New("odd")
@@ -58,7 +59,7 @@ func reversing(w *world, opts store.Options) (*store.Cluster, *memstore.Store, *
 func stopped(w *world, c *store.Cluster) {
 	w.t.Helper()
 	for _, e := range []fsm.Event{fsm.EventSynchronized, fsm.EventDrained} {
-		_, err := c.Report(w.t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: fsm.CaughtUp | fsm.Synced}, nil)
+		_, err := seam.Of(c).Report(w.t.Context(), "L", "T", fsm.MirrorEvent{Name: e, Facts: fsm.CaughtUp | fsm.Synced}, nil)
 		w.must(err)
 	}
 }
@@ -74,16 +75,16 @@ func TestNewsIsOwedWithoutTheKey(t *testing.T) {
 	_, err = newer.Reseal(ctx, nil)
 	w.must(err)
 	ask := w.duty(c, fsm.AskPeerToReverse)
-	matches(t, c.Deliver(ctx, ask), store.ErrSealed)
+	matches(t, seam.Of(c).Deliver(ctx, ask, nil), store.ErrSealed)
 	*peer.Reply = store.PeerReply{Status: link.MirrorPendingMirror, Sequence: 1}
-	w.must(newer.Deliver(ctx, ask))
+	w.must(seam.Of(newer).Deliver(ctx, ask, nil))
 	stopped(w, newer)
 	tell := w.duty(c, fsm.TellPeerStopped)
-	matches(t, c.Deliver(ctx, tell), store.ErrSealed)
+	matches(t, seam.Of(c).Deliver(ctx, tell, nil), store.ErrSealed)
 	if m, err := c.GetMirror(ctx, "L", "T"); err != nil || !m.State.PeerWaits {
 		t.Errorf("the peer was told: %+v, %v", m.State, err)
 	}
-	w.must(newer.Deliver(ctx, tell))
+	w.must(seam.Of(newer).Deliver(ctx, tell, nil))
 	if m, err := c.GetMirror(ctx, "L", "T"); err != nil || m.State.PeerWaits {
 		t.Errorf("the peer was not told: %+v, %v", m.State, err)
 	}
@@ -115,7 +116,7 @@ func TestAnswersOfPeers(t *testing.T) {
 			w := &world{t: t}
 			c, _, peer := reversing(w, store.Options{})
 			*peer.Reply, peer.ReplyErr = row.reply, row.err
-			if err := c.Deliver(ctx, w.duty(c, fsm.AskPeerToReverse)); !errors.Is(err, row.asked) {
+			if err := seam.Of(c).Deliver(ctx, w.duty(c, fsm.AskPeerToReverse), nil); !errors.Is(err, row.asked) {
 				t.Errorf("the request gives %v, want %v", err, row.asked)
 			}
 			m, err := c.GetMirror(ctx, "L", "T")
@@ -124,11 +125,11 @@ func TestAnswersOfPeers(t *testing.T) {
 			}
 			*peer.Reply, peer.ReplyErr = fenced, nil
 			if !row.done {
-				w.must(c.Deliver(ctx, w.duty(c, fsm.AskPeerToReverse)))
+				w.must(seam.Of(c).Deliver(ctx, w.duty(c, fsm.AskPeerToReverse), nil))
 			}
 			stopped(w, c)
 			*peer.Reply, peer.ReplyErr = row.reply, row.err
-			if err := c.Deliver(ctx, w.duty(c, fsm.TellPeerStopped)); !errors.Is(err, row.told) {
+			if err := seam.Of(c).Deliver(ctx, w.duty(c, fsm.TellPeerStopped), nil); !errors.Is(err, row.told) {
 				t.Errorf("the news gives %v, want %v", err, row.told)
 			}
 			m, err = c.GetMirror(ctx, "L", "T")

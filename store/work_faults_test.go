@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -114,7 +115,7 @@ func (r *workRig) fill(c *store.Cluster, topics int, configs ...string) {
 
 // loopState is the result of a loop over Work so far.
 type loopState struct {
-	has           map[string]store.Work // by topic; that of the link is under ""
+	has           map[string]seam.Work // by topic; that of the link is under ""
 	yields, stops int
 	err           error
 }
@@ -126,14 +127,14 @@ type workLoop struct {
 }
 
 // run starts a loop that calls body, which may be nil, and then notes the work.
-func (r *workRig) run(c *store.Cluster, body func(store.Work)) *workLoop {
+func (r *workRig) run(c *store.Cluster, body func(seam.Work)) *workLoop {
 	ctx, stop := context.WithCancel(r.t.Context())
-	l := &workLoop{state: loopState{has: map[string]store.Work{}}, stop: stop}
+	l := &workLoop{state: loopState{has: map[string]seam.Work{}}, stop: stop}
 
 	var ended sync.WaitGroup
 	r.t.Cleanup(ended.Wait)
 	ended.Go(func() {
-		for w, err := range c.Work(ctx) {
+		for w, err := range seam.Of(c).Work(ctx, nil) {
 			if body != nil && err == nil {
 				body(w)
 			}
@@ -143,7 +144,7 @@ func (r *workRig) run(c *store.Cluster, body func(store.Work)) *workLoop {
 	return l
 }
 
-func (l *workLoop) note(w store.Work, err error) {
+func (l *workLoop) note(w seam.Work, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch s := &l.state; {
@@ -259,7 +260,7 @@ func TestEarlierProcessLosesAfterAnError(t *testing.T) {
 		b := r.connect()
 		c := r.open(b, store.Options{Host: "a"})
 		r.fill(c, 3)
-		earlier := r.run(c, func(w store.Work) {
+		earlier := r.run(c, func(w seam.Work) {
 			if w.Stop {
 				time.Sleep(3 * time.Second)
 			}
@@ -403,13 +404,13 @@ func TestMissedChangesYieldOnlyDifferences(t *testing.T) {
 		r.store = memstore.New(&memstore.Options{MaxHistory: 200})
 		c := r.open(r.connect(), store.Options{Host: "a"})
 		r.fill(c, 1000)
-		loop := r.run(c, func(store.Work) { time.Sleep(10 * time.Millisecond) })
+		loop := r.run(c, func(seam.Work) { time.Sleep(10 * time.Millisecond) })
 		before := loop.after(20 * time.Second)
 
 		for i := range 600 {
 			r.check(c.AlterMirror(t.Context(), "dr", fmt.Sprint("t", i), link.Failover, nil))
 		}
-		r.check(c.Report(t.Context(), "dr", "t999", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
+		r.check(seam.Of(c).Report(t.Context(), "dr", "t999", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
 
 		s := loop.after(time.Minute)
 		if s.err != nil || s.stops != 1 || s.yields-before.yields != 600 {
@@ -452,7 +453,7 @@ func TestSharesAreReleasedOnce(t *testing.T) {
 			}
 			return err
 		})
-		loops = append(loops, r.run(r.open(r.connect(), store.Options{Host: "b"}), func(w store.Work) {
+		loops = append(loops, r.run(r.open(r.connect(), store.Options{Host: "b"}), func(w seam.Work) {
 			if w.Stop {
 				time.Sleep(10 * time.Millisecond)
 			}
@@ -532,7 +533,7 @@ func TestDeafWatchIsNoticed(t *testing.T) {
 }
 
 func TestBlockedLoop(t *testing.T) {
-	block := func(w store.Work) {
+	block := func(w seam.Work) {
 		if w.Mirror.Status == link.MirrorPendingStopped && !w.Stop {
 			time.Sleep(30 * time.Second)
 		}
@@ -659,7 +660,7 @@ func TestWorkWithSimulatedWatch(t *testing.T) {
 			}
 		})
 		yields := 0
-		for w, err := range c.Work(ctx) {
+		for w, err := range seam.Of(c).Work(ctx, nil) {
 			r.check(w, err)
 			if !w.Stop {
 				yields++
@@ -676,14 +677,14 @@ func TestStopsSayWhetherMoreFollow(t *testing.T) {
 		c := r.open(r.connect(), store.Options{Host: "a"})
 		r.fill(c, 3)
 		var stops []string
-		loop := r.run(c, func(w store.Work) {
+		loop := r.run(c, func(w seam.Work) {
 			if w.Stop {
 				stops = append(stops, fmt.Sprintf("%q %t", w.Mirror.Topic, w.More))
 			}
 		})
 		time.Sleep(time.Second)
 
-		r.check(c.Report(t.Context(), "dr", "t1", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
+		r.check(seam.Of(c).Report(t.Context(), "dr", "t1", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
 		time.Sleep(time.Second)
 		loop.stop()
 		loop.after(time.Second)
@@ -704,7 +705,7 @@ func TestMissedPauseYieldsDutiesAgain(t *testing.T) {
 			time.Sleep(100 * time.Millisecond)
 		}
 		pause("false")
-		loop := r.run(c, func(w store.Work) {
+		loop := r.run(c, func(w seam.Work) {
 			if w.Mirror.Status == link.MirrorPaused {
 				time.Sleep(900 * time.Millisecond)
 			}

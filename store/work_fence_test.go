@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -49,7 +50,7 @@ func TestLogsAreComparedBehindTheFence(t *testing.T) {
 	for _, d := range page.Duties {
 		if d.Kind == fsm.WaitForPeer {
 			d.Facts = fsm.LocalPrefixOfPeer
-			if err := c.Deliver(ctx, d); err != nil {
+			if err := seam.Of(c).Deliver(ctx, d, nil); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -108,7 +109,7 @@ func reverse(t *testing.T, always bool) {
 		all.Go(func() {
 			stop := func() {}
 			defer func() { stop() }()
-			for w, err := range c.Work(ctx) {
+			for w, err := range seam.Of(c).Work(ctx, nil) {
 				if err != nil {
 					t.Error(err)
 					break
@@ -151,7 +152,7 @@ func do(ctx context.Context, c *store.Cluster, d store.Duty) error {
 	case fsm.Drain:
 		_, err = c.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced, Offsets: []int64{0}})
 	default:
-		err = c.Deliver(ctx, d)
+		err = seam.Of(c).Deliver(ctx, d, nil)
 	}
 	return err
 }
@@ -166,7 +167,7 @@ func TestOvertakenHostWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		ask := func() (d store.Duty) {
-			for w, err := range c.Work(ctx) {
+			for w, err := range seam.Of(c).Work(ctx, nil) {
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -180,7 +181,7 @@ func TestOvertakenHostWrites(t *testing.T) {
 		}
 		old := ask()
 		ask() // the next host has it
-		if ok, err := c.Due(ctx, old); ok || err != nil {
+		if ok, err := seam.Of(c).Due(ctx, old); ok || err != nil {
 			t.Fatal(ok, err)
 		}
 		before, err := c.GetLink(ctx, "dr")
@@ -190,13 +191,13 @@ func TestOvertakenHostWrites(t *testing.T) {
 		if err := p["west"].DeleteLink(ctx, "dr", &store.DeleteLinkOptions{Force: true}); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.Deliver(ctx, old); err != nil {
+		if err := seam.Of(c).Deliver(ctx, old, nil); err != nil {
 			t.Fatal(err)
 		}
 		if after, err := c.GetLink(ctx, "dr"); err != nil || after.Revision != before.Revision {
 			t.Errorf("Deliver of an overtaken host has changed the link: %+v, %v", after.Tasks, err)
 		}
-		if err := c.TopicDeleted(ctx, old.Topic); err != nil { // as copy.go of the replicator does
+		if err := seam.Of(c).TopicDeleted(ctx, old.Topic); err != nil { // as copy.go of the replicator does
 			t.Fatal(err)
 		}
 		if _, err := c.GetMirror(ctx, "dr", "orders"); err != nil {
@@ -234,7 +235,7 @@ func TestRestoreIsFenced(t *testing.T) {
 				if e, ok := reports[d.Kind]; ok {
 					_, err = p["west"].Done(ctx, d, e)
 				} else {
-					err = p["west"].Deliver(ctx, d)
+					err = seam.Of(p["west"]).Deliver(ctx, d, nil)
 				}
 				if err != nil && !errors.Is(err, kv.ErrConflict) {
 					t.Fatal(err)
@@ -278,7 +279,7 @@ func TestLateFence(t *testing.T) {
 	ask(fsm.EventPeerReverse, 1) // the host begins to fence
 	ask(fsm.EventPeerAbort, 1)
 	ask(fsm.EventPeerReverse, 2)
-	if _, err := c.Report(ctx, "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: 1}, nil); err != nil {
+	if _, err := seam.Of(c).Report(ctx, "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: 1}, nil); err != nil {
 		t.Fatal(err)
 	}
 	if status := ask(fsm.EventPeerReverse, 2); status != "" {

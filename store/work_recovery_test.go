@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -29,7 +30,7 @@ func TestHostsOutlastABackupWithEarlierProcesses(t *testing.T) {
 		backup := memstore.New(nil)
 		r.fill(r.open(backup, store.Options{}), 20)
 		for _, name := range []string{"a", "b"} {
-			for range r.open(backup, store.Options{Host: name}).Work(t.Context()) {
+			for range seam.Of(r.open(backup, store.Options{Host: name})).Work(t.Context(), nil) {
 				break // like a killed process
 			}
 		}
@@ -60,7 +61,7 @@ func TestMissedMoveOfATopicStopsItFirst(t *testing.T) {
 		old, err := c.CreateLink(t.Context(), "old", request, &store.CreateLinkOptions{SkipRemote: true})
 		r.check(old, err)
 		r.check(c.Inbound(t.Context(), store.PeerRequest{LinkID: old.ID, Topic: "moved", Event: fsm.EventPeerReverse, Sequence: 1}))
-		loop := r.run(c, func(w store.Work) {
+		loop := r.run(c, func(w seam.Work) {
 			if w.Mirror.Status == link.MirrorPaused {
 				time.Sleep(900 * time.Millisecond)
 			}
@@ -69,7 +70,7 @@ func TestMissedMoveOfATopicStopsItFirst(t *testing.T) {
 
 		r.check(c.AlterMirror(t.Context(), "dr", "t0", link.Pause, nil))
 		time.Sleep(100 * time.Millisecond)
-		r.check(c.Report(t.Context(), "old", "moved", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
+		r.check(seam.Of(c).Report(t.Context(), "old", "moved", fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
 		r.check(c.CreateMirror(t.Context(), "dr", &link.CreateMirrorRequest{SourceTopicName: "moved"}, nil))
 		r.store.Compact()
 

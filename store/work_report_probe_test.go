@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -28,7 +29,7 @@ func TestTasksTellOfAMissingRemoteHalf(t *testing.T) {
 	ask.Sequence = m.State.Attempt
 	w.must(w.b.DeleteLink(ctx, "L", nil))
 
-	w.must(w.a.Deliver(ctx, ask))
+	w.must(seam.Of(w.a).Deliver(ctx, ask, nil))
 	l, err := w.a.GetLink(ctx, "L")
 	w.must(err)
 	for i, task := range l.TaskList() {
@@ -47,13 +48,13 @@ func TestTasksTellOfAMissingRemoteHalf(t *testing.T) {
 		t.Errorf("T waits because of %q, %v; want %s", m.State.Transition, err, link.TaskRemoteLinkNotFound)
 	}
 	rev := l.Revision
-	w.must(w.a.Deliver(ctx, ask))
+	w.must(seam.Of(w.a).Deliver(ctx, ask, nil))
 	if l, err = w.a.GetLink(ctx, "L"); err != nil || l.Revision != rev {
 		t.Errorf("asking again wrote the link anew: revision %d, %v; want %d", l.Revision, err, rev)
 	}
 
 	w.link(w.b, "L", bidirectional("a"))
-	w.must(w.a.Deliver(ctx, ask))
+	w.must(seam.Of(w.a).Deliver(ctx, ask, nil))
 	l, err = w.a.GetLink(ctx, "L")
 	w.must(err)
 	if l.Tasks != before.Tasks {
@@ -117,7 +118,7 @@ func TestProbeKeepsOtherErrors(t *testing.T) {
 		if there {
 			w.link(w.b, "L", bidirectional("a"))
 		}
-		_, err = w.a.Probe(ctx, "L")
+		_, err = seam.Of(w.a).Probe(ctx, "L")
 		w.must(err)
 		l, err := w.a.GetLink(ctx, "L")
 		w.must(err)
@@ -140,7 +141,7 @@ func TestProbe(t *testing.T) {
 		}
 		look := func(event fsm.Event, state link.LinkState, why link.LinkError) {
 			t.Helper()
-			got, err := w.a.Probe(ctx, "L")
+			got, err := seam.Of(w.a).Probe(ctx, "L")
 			if err != nil || got.Event != event || got.Link.Displayed() != state || got.Link.State.Error != why || got.Link.Tasks != made.Tasks {
 				t.Errorf("%s %s: %s %q %v, %v; want %s: %s %q", made.Mode, got.Event, got.Link.Displayed(), got.Link.State.Error, got.Link.Tasks, err, event, state, why)
 			}
@@ -155,11 +156,11 @@ func TestProbe(t *testing.T) {
 			look(fsm.EventProbeFailed, link.LinkActive, link.LinkBootstrapConnectionFailed)
 		}
 		look(fsm.EventProbeFailed, link.LinkUnavailable, link.LinkBootstrapConnectionFailed)
-		_, err := w.a.Probe(ctx, "none")
+		_, err := seam.Of(w.a).Probe(ctx, "none")
 		matches(t, err, store.ErrLinkNotFound)
 		done, cancel := context.WithCancel(ctx)
 		cancel()
-		_, err = w.a.Probe(done, "L")
+		_, err = seam.Of(w.a).Probe(done, "L")
 		matches(t, err, context.Canceled)
 	}
 }

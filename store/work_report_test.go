@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -27,7 +28,7 @@ func TestPartitionsAdded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, err := c.Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}, nil)
+		m, err := seam.Of(c).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}, nil)
 		if err != nil || before.Mirror.Partitions != 1 || m.Partitions != map[bool]int{false: 1, true: 5}[known] {
 			t.Errorf("%d partitions became %d, %v", before.Mirror.Partitions, m.Partitions, err)
 		}
@@ -44,13 +45,13 @@ var reports = map[string]struct {
 }{
 	"of a mirror": {
 		func(ctx context.Context, c *store.Cluster, opts *store.WriteOptions) (kv.Revision, error) {
-			m, err := c.Report(ctx, "L", "T0", fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}, opts)
+			m, err := seam.Of(c).Report(ctx, "L", "T0", fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}, opts)
 			return m.Revision, err
 		}, mirrorRevision, promote,
 	},
 	"of a missing source": {
 		func(ctx context.Context, c *store.Cluster, opts *store.WriteOptions) (kv.Revision, error) {
-			m, err := c.SourceMissing(ctx, "L", "T0", opts)
+			m, err := seam.Of(c).SourceMissing(ctx, "L", "T0", opts)
 			return m.Revision, err
 		}, mirrorRevision, promote,
 	},

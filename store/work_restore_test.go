@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -56,19 +57,19 @@ func TestOwnLoopReportsAFenceUnderTheLockOfTheLog(t *testing.T) {
 			matches(t, second(cluster.AlterMirror(ctx, "L", "T", link.TruncateAndRestore, nil)), nil)
 
 			log.end, log.locked = c.fenced, true
-			matches(t, second(cluster.Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventFenced, Offsets: c.reported}, nil)), nil)
+			matches(t, second(seam.Of(cluster).Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventFenced, Offsets: c.reported}, nil)), nil)
 			log.end, log.locked = c.next, false
 			if c.restarts {
 				cluster = open()
 			}
-			matches(t, cluster.Deliver(ctx, store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}), nil)
+			matches(t, seam.Of(cluster).Deliver(ctx, store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}, nil), nil)
 
 			log.end = c.last
 			page, err := cluster.Duties(ctx, store.MirrorQuery{})
 			if err != nil || len(page.Duties) != 1 || page.Duties[0].Kind != fsm.Truncate {
 				t.Fatalf("the duties are %+v, %v", page.Duties, err)
 			}
-			if may, err := open().MayResume(ctx, page.Duties[0]); err != nil || may != c.truncates {
+			if may, err := seam.Of(open()).MayResume(ctx, page.Duties[0]); err != nil || may != c.truncates {
 				t.Errorf("MayResume returns %v, %v; want %v", may, err, c.truncates)
 			}
 		})
@@ -85,7 +86,7 @@ func TestARestoreOfAnUnknownLogIsResumed(t *testing.T) {
 
 		s.local.EndOffsets = []int64{9}
 		s.restart(func(*store.Options) {})
-		may, err := s.cluster.MayResume(t.Context(), s.duty(fsm.Truncate))
+		may, err := s.seam().MayResume(t.Context(), s.duty(fsm.Truncate))
 		wantErrorIs(t, err, nil)
 		wantValue(t, "MayResume", may, true)
 	})

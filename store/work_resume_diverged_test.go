@@ -22,7 +22,7 @@ func TestADivergenceOutlasts(t *testing.T) {
 		},
 		"other reasons": func(s *scripted) {
 			for _, code := range []link.TaskErrorCode{link.TaskInvalidRequest, link.TaskInternalError, ""} {
-				s.must(s.cluster.ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: "another"}))
+				s.must(s.seam().ReportReason(s.t.Context(), s.anyDuty(), link.LinkTaskError{ErrorCode: code, ErrorMessage: "another"}))
 			}
 		},
 		"reports of stalls": func(s *scripted) {

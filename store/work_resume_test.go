@@ -13,7 +13,7 @@ import (
 
 func TestWorkSaysWhetherARestoreIsResumed(t *testing.T) {
 	runScripted(t, "not if it has seen the request", func(t *testing.T, s *scripted) {
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		s.makeRestoring()
 		s.fenceAndFindOffsets()
 		work := loop.after(0).has["T"]
@@ -22,7 +22,7 @@ func TestWorkSaysWhetherARestoreIsResumed(t *testing.T) {
 	})
 	runScripted(t, "otherwise from the fence until the truncation", func(t *testing.T, s *scripted) {
 		s.makeRestoring()
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		wantValue(t, "Resumed before the fence", loop.after(0).has["T"].Resumed, false)
 		s.fenceAndFindOffsets()
 		wantValue(t, "Resumed after the fence", loop.after(0).has["T"].Resumed, true)
@@ -31,14 +31,14 @@ func TestWorkSaysWhetherARestoreIsResumed(t *testing.T) {
 	})
 	runScripted(t, "the name of an actor is no request", func(t *testing.T, s *scripted) {
 		s.makeRestoring()
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		ctx := store.WithActor(t.Context(), string(fsm.EventTruncateAndRestore))
 		s.must(s.cluster.Done(ctx, s.duty(fsm.Fence), fsm.MirrorEvent{Name: fsm.EventFenced}))
 		wantErrorIs(t, s.deliver(fsm.FindTruncationOffsets), nil)
 		wantValue(t, "Resumed", loop.after(0).has["T"].Resumed, true)
 	})
 	runScripted(t, "if the record of an ended restore returns", func(t *testing.T, s *scripted) {
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		s.makeRestoring()
 		s.fenceAndFindOffsets()
 		old, err := s.backend.Get(t.Context(), "c/a/m/"+scriptedLinkID.String()+"/T")
@@ -57,7 +57,7 @@ func TestMayResumeBeforeTheOffsetsAreKnown(t *testing.T) {
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
 			s.restart(func(o *store.Options) { o.ConfirmRestores = confirms })
 
-			may, err := s.cluster.MayResume(t.Context(), s.duty(fsm.FindTruncationOffsets))
+			may, err := s.seam().MayResume(t.Context(), s.duty(fsm.FindTruncationOffsets))
 			wantErrorIs(t, err, nil)
 			wantValue(t, "MayResume", may, !confirms)
 			wantValue(t, "status", s.mirror().Status, want)
@@ -72,7 +72,7 @@ func TestMayResumeNeedsTheEndOfEachPartition(t *testing.T) {
 			s.fenceAndFindOffsets()
 			s.local.StartOffsets, s.local.EndOffsets = []int64{0}, []int64{end}
 
-			may, err := s.cluster.MayResume(t.Context(), s.duty(fsm.Truncate))
+			may, err := s.seam().MayResume(t.Context(), s.duty(fsm.Truncate))
 			wantErrorIs(t, err, want)
 			wantValue(t, "MayResume", may, want == nil)
 		})
@@ -95,7 +95,7 @@ func TestALaterFenceDoesNotVouchForALaterLog(t *testing.T) {
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
 			wantErrorIs(t, s.deliver(fsm.FindTruncationOffsets), nil)
 
-			s.must(s.cluster.MayResume(t.Context(), s.duty(fsm.Truncate)))
+			s.must(s.seam().MayResume(t.Context(), s.duty(fsm.Truncate)))
 			wantValue(t, "status", s.mirror().Status, link.MirrorFailed)
 		})
 	}
@@ -107,7 +107,7 @@ func TestAnOutdatedDutyDoesNotStandForATruncation(t *testing.T) {
 		s.makeRestoring()
 		outdated := s.duty(fsm.FindTruncationOffsets)
 		s.fenceAndFindOffsets()
-		s.must(s.cluster.MayResume(t.Context(), outdated))
+		s.must(s.seam().MayResume(t.Context(), outdated))
 		wantValue(t, "status", s.mirror().Status, link.MirrorPendingRestore)
 	})
 }

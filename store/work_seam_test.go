@@ -57,28 +57,17 @@ func TestWithPeer(t *testing.T) {
 	})
 }
 
-func TestOnlyTheSeamYieldsFailedTopics(t *testing.T) {
+func TestWorkYieldsFailedTopics(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*scripted)
-		bySeam  bool
 		want    link.MirrorStatus
 	}{
-		"failed, by the seam": {(*scripted).makeFailed, true, link.MirrorFailed},
-		"paused, by the seam": {(*scripted).makePaused, true, ""},
-		"failed, by Work":     {(*scripted).makeFailed, false, ""},
+		"failed": {(*scripted).makeFailed, link.MirrorFailed},
+		"paused": {(*scripted).makePaused, ""},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)
-			work := s.cluster.Work(t.Context())
-			if c.bySeam {
-				work = func(yield func(store.Work, error) bool) {
-					for w, err := range s.seam().Work(t.Context(), func() {}) {
-						if !yield(w.Work, err) {
-							return
-						}
-					}
-				}
-			}
+			work := s.seam().Work(t.Context(), nil)
 			wantValue(t, "yielded status", s.startWork(work).after(0).has["T"].Mirror.Status, c.want)
 		})
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -22,11 +23,11 @@ func TestOnlyThePresentHostStoresThatTheOtherHalfIsMissing(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeReversing()
-			duty := s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[1]
+			duty := s.startWork(s.seam().Work(t.Context(), nil)).after(0).has["T"].Duties[1]
 			duty.Term -= c.termsAgo
 			s.peer.ReplyErr = store.ErrLinkNotFound
 
-			wantErrorIs(t, s.cluster.Deliver(t.Context(), duty), c.err)
+			wantErrorIs(t, s.seam().Deliver(t.Context(), duty, nil), c.err)
 			wantValue(t, "reason of the topic", s.mirror().State.Transition, c.want)
 			wantValue(t, "error of the task", s.link().Tasks[3].Error, c.want)
 		})
@@ -49,11 +50,11 @@ func TestADutyIsNotDueInDoubt(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
-			duty := s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[0]
+			duty := s.startWork(s.seam().Work(t.Context(), nil)).after(0).has["T"].Duties[0]
 			c.edit(&duty)
 			s.backend.Fail(faultkv.Get, c.err)
 
-			for method, ask := range map[string]func(context.Context, store.Duty) (bool, error){"Due": s.cluster.Due, "MayResume": s.cluster.MayResume} {
+			for method, ask := range map[string]func(context.Context, store.Duty) (bool, error){"Due": s.seam().Due, "MayResume": s.seam().MayResume} {
 				got, err := ask(t.Context(), duty)
 				wantErrorIs(t, err, c.err)
 				wantValue(t, method, got, c.want)
@@ -65,10 +66,10 @@ func TestADutyIsNotDueInDoubt(t *testing.T) {
 func TestAProcessNoticesTheChangesOfAnother(t *testing.T) {
 	runScripted(t, "a term that was checked before has ended", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		earlier, duty := s.cluster, s.startWork(s.cluster.Work(t.Context())).after(0).has["T"].Duties[0]
-		s.must(earlier.Due(t.Context(), duty))
+		earlier, duty := s.cluster, s.startWork(s.seam().Work(t.Context(), nil)).after(0).has["T"].Duties[0]
+		s.must(seam.Of(earlier).Due(t.Context(), duty))
 		s.restart(func(*store.Options) {})
-		s.startWork(s.cluster.Work(t.Context()))
+		s.startWork(s.seam().Work(t.Context(), nil))
 		wantErrorIs(t, second(earlier.Done(t.Context(), duty, fsm.MirrorEvent{Name: fsm.EventSourceFailed})), kv.ErrConflict)
 	})
 }
@@ -76,7 +77,7 @@ func TestAProcessNoticesTheChangesOfAnother(t *testing.T) {
 func TestWorkYieldsAChangeWithTheSameStatus(t *testing.T) {
 	runScripted(t, "a record that is written again has a new revision", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		rec, err := s.backend.Get(t.Context(), "c/a/m/"+scriptedLinkID.String()+"/T")
 		wantErrorIs(t, err, nil)
 		s.must(s.backend.Commit(t.Context(), kv.Txn{Ops: []kv.Op{{Key: rec.Key, Value: rec.Value}}}))

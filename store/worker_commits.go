@@ -16,7 +16,7 @@ import (
 const (
 	// slowCommit is the time after which a commit counts as hanging. It is also the time between the host's tries.
 	slowCommit = 10 * time.Second
-	// commitOutageAfter is how long the tries must fail before [Cluster.WorkOutage] shows them.
+	// commitOutageAfter is how long the tries must fail before [hostSeam.WorkOutage] shows them.
 	commitOutageAfter = 30 * time.Second
 )
 

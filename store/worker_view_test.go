@@ -41,7 +41,7 @@ func TestWorkRepeatsALaterPageOfItsSnapshot(t *testing.T) {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeActive()
 			s.backend.SetInner(&shortPages{s.backend.Inner(), c.failures, c.err})
-			state := s.startWork(s.cluster.Work(t.Context())).after(2 * time.Second)
+			state := s.startWork(s.seam().Work(t.Context(), nil)).after(2 * time.Second)
 			wantErrorIs(t, state.err, c.want)
 			wantValue(t, "works", len(state.has), c.works)
 		})
@@ -70,7 +70,7 @@ func TestWorkSkipsADamagedRecordUntilItIsRepaired(t *testing.T) {
 			if c.atStart {
 				write([]byte{0xff})
 			}
-			loop := s.startWork(s.cluster.Work(t.Context()))
+			loop := s.startWork(s.seam().Work(t.Context(), nil))
 			if !c.atStart {
 				write([]byte{0xff})
 			}
@@ -86,7 +86,7 @@ func TestWorkSkipsADamagedRecordUntilItIsRepaired(t *testing.T) {
 func TestWorkFollowsTheLinkOfATopic(t *testing.T) {
 	runScripted(t, "a deletion stops all its work", func(t *testing.T, s *scripted) {
 		s.makeActive()
-		loop := s.startWork(s.cluster.Work(t.Context()))
+		loop := s.startWork(s.seam().Work(t.Context(), nil))
 		wantErrorIs(t, s.cluster.Do(t.Context(), store.Call{Operation: link.OpDeleteLink, Link: "L", Query: set([]string{"force"})}).Err, nil)
 		wantValue(t, "stops", loop.after(0).stops, 2)
 	})
@@ -101,7 +101,7 @@ func TestWorkFollowsTheLinkOfATopic(t *testing.T) {
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)
-			loop := s.startWork(s.cluster.Work(t.Context()))
+			loop := s.startWork(s.seam().Work(t.Context(), nil))
 			before := loop.after(0).yields
 			s.must(s.cluster.ReportLink(t.Context(), "L", fsm.LinkEvent{Name: fsm.EventProbeFailed, Threshold: 1}, nil))
 			wantValue(t, "yields, with that of the link", loop.after(0).yields-before, c.yields)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -37,7 +38,7 @@ func BenchmarkDeletion(b *testing.B) {
 		for i := range n {
 			_, err := w.east.AlterMirror(b.Context(), linkName, topicName(i), link.Failover, nil)
 			must(b, err)
-			_, err = w.east.Report(b.Context(), linkName, topicName(i), fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}, nil)
+			_, err = seam.Of(w.east).Report(b.Context(), linkName, topicName(i), fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}, nil)
 			must(b, err)
 		}
 		start := time.Now()

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
@@ -157,7 +158,7 @@ func writeBare(b *testing.B, on failoverBackend, topics int) expense {
 	requestFailover(b, c)
 	requested := len(r.ops)
 	for i := range topics {
-		_, err := c.Report(b.Context(), linkName, topicName(i), stoppedAt, nil)
+		_, err := seam.Of(c).Report(b.Context(), linkName, topicName(i), stoppedAt, nil)
 		must(b, err)
 	}
 	must(b, r.Close())
@@ -277,13 +278,13 @@ func loopOverWork(ctx context.Context, c *store.Cluster, fetching func()) error 
 			if _, err := c.Done(ctx, d, stoppedAt); err == nil {
 				return
 			}
-			still, err := c.Due(ctx, d)
+			still, err := seam.Of(c).Due(ctx, d)
 			due = still || err != nil
 		}
 	}
 
 	for ctx.Err() == nil {
-		for w, err := range c.Work(ctx) {
+		for w, err := range seam.Of(c).Work(ctx, nil) {
 			if errors.Is(err, kv.ErrClosed) || errors.Is(err, store.ErrInvalidRequest) {
 				return err
 			}

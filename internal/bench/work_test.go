@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -24,7 +25,7 @@ func BenchmarkWork(b *testing.B) {
 	ctx, cancel := context.WithCancel(b.Context())
 	drain, given, ended := make(chan store.Duty, 1), 0, make(chan error, 1)
 	go func() {
-		for work, err := range host.Work(ctx) {
+		for work, err := range seam.Of(host).Work(ctx, nil) {
 			if err != nil {
 				ended <- err
 				return
@@ -39,7 +40,7 @@ func BenchmarkWork(b *testing.B) {
 	time.Sleep(time.Second) // until all has been handed out
 	begin, computed := time.Now(), cpuTime()
 	for time.Since(begin) < 5*time.Second {
-		if due, err := host.Due(ctx, d); !due || err != nil {
+		if due, err := seam.Of(host).Due(ctx, d); !due || err != nil {
 			b.Fatal(due, err)
 		}
 		if _, err := host.Done(ctx, d, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{1}}); !errors.Is(err, fsm.ErrRejected) {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 

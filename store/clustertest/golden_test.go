@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -184,7 +185,7 @@ func TestMissingSourceIsWaitedFor(t *testing.T) {
 	}
 	w.DeleteTopic("east", "orders")
 	steps(2, link.MirrorActive)
-	_, err := w.Cluster("west").Report(t.Context(), "dr", "orders", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil)
+	_, err := seam.Of(w.Cluster("west")).Report(t.Context(), "dr", "orders", fsm.MirrorEvent{Name: fsm.EventSourceBack}, nil)
 	must(t, err)
 	steps(2, link.MirrorActive)
 	w.SetLinkConfig("west", "dr", "cluster.link.paused", "true")

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -174,7 +175,7 @@ func TestWritesPastTheWorld(t *testing.T) {
 		want []string
 	}{
 		{func() error { _, err := outside.AlterMirror(t.Context(), "L", "orders", link.Pause, nil); return err }, []string{"orders PAUSED"}},
-		{func() error { return outside.TopicDeleted(t.Context(), "orders") }, []string{"orders REGULAR"}},
+		{func() error { return seam.Of(outside).TopicDeleted(t.Context(), "orders") }, []string{"orders REGULAR"}},
 		{func() error { return outside.DeleteLink(t.Context(), "L", nil) }, []string{" ABSENT"}},
 		{func() error {
 			_, err := outside.CreateLink(t.Context(), "L", link.NewCreateRequest("bootstrap.servers", "east.example.com:9092"), &store.CreateLinkOptions{SkipRemote: true})

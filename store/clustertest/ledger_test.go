@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -160,7 +161,7 @@ func TestFenceReportedTooEarly(t *testing.T) {
 		w.Alter("west", "dr", "orders", link.ReverseAndStart)
 		w.Eventually("east", "orders", link.MirrorPendingMirror)
 		if early {
-			_, err := w.Cluster("east").Report(t.Context(), "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)
+			_, err := seam.Of(w.Cluster("east")).Report(t.Context(), "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)
 			must(t, err)
 			w.Eventually("west", "orders", link.MirrorStopped)
 		}

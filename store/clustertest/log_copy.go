@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
@@ -253,7 +254,7 @@ func (s *stepper) reportReason(ctx context.Context, m *mirror, d store.Duty, why
 		return "", nil
 	}
 
-	_, err := s.n.store.ReportReason(ctx, d, reason)
+	_, err := seam.Of(s.n.store).ReportReason(ctx, d, reason)
 	return string(reason.ErrorCode), ignoreOutdated(err)
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
@@ -91,7 +92,7 @@ func (n *node) beginDuty(h *half, m *mirror, d store.Duty) func(context.Context,
 	case fsm.Fence:
 		return report(fsm.MirrorEvent{Name: fsm.EventFenced, Sequence: d.Sequence})
 	default:
-		return func(ctx context.Context, s *stepper) error { return s.n.store.Deliver(ctx, d) }
+		return func(ctx context.Context, s *stepper) error { return seam.Of(s.n.store).Deliver(ctx, d, nil) }
 	}
 	return func(context.Context, *stepper) error { return nil }
 }

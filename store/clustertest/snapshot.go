@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
-	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -102,7 +103,7 @@ func (s *servers) Do(ctx context.Context, call store.Call) store.Reply {
 		err = errors.New("no such topic")
 		if info.Exists {
 			b.remove(call.Topic)
-			err = b.cluster.TopicDeleted(ctx, call.Topic)
+			err = seam.Of(b.cluster).TopicDeleted(ctx, call.Topic)
 		}
 	case trace.OpProduce:
 		err = errors.New("no such topic, or it is read-only")

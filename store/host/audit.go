@@ -146,7 +146,7 @@ func (u *audit) checkNextSample(ctx context.Context, a *scheduler.Attempt) error
 func (u *audit) readPage(ctx context.Context, a *scheduler.Attempt, status link.MirrorStatus, after string) (store.MirrorPage, error) {
 	page, err := scheduler.Result(ctx, a, u.opts.Timeout, func(ctx context.Context) (store.MirrorPage, error) {
 		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
-		return u.seam.ListMirrors(ctx, query)
+		return u.seam.ReadMirrors(ctx, query)
 	})
 	return page, shared.MarkOvertaken(err)
 }
@@ -173,7 +173,7 @@ func (u *audit) readMirror(ctx context.Context, topic string) (store.Mirror, err
 	ctx, cancel := context.WithTimeout(ctx, u.opts.storeTimeout())
 	defer cancel()
 
-	m, err := u.seam.GetMirror(ctx, u.link.Name, topic)
+	m, err := u.seam.ReadMirror(ctx, u.link.Name, topic)
 	if errors.Is(err, store.ErrMirrorNotFound) {
 		return store.Mirror{Topic: topic}, nil
 	}

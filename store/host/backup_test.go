@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -84,7 +85,7 @@ func TestASealedBackupIsLoadedOnlyWithItsKey(t *testing.T) {
 	server := &loginRecorder{}
 	h, err = load(ctx, path, backend, server, withKey(1))
 	check(err)
-	_, err = h.Cluster().Probe(ctx, "dr")
+	_, err = seam.Of(h.Cluster()).Probe(ctx, "dr")
 	check(err)
 	if server.login != login {
 		t.Errorf("the loaded link logs in with %q", server.login)

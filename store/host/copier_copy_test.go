@@ -10,12 +10,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
+	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// newCopyCall returns a call for a mirror topic whose partitions all have this start and end. It has no store.
+// newCopyCall returns a call for a mirror topic whose partitions all have this start and end. Its store is empty.
 func newCopyCall(t *testing.T, kind fsm.DutyKind, partitions int, start, end int64) (*copyCall, *notingLog) {
 	ch, log := newChange(t, partitions, start, end)
-	ch.copier.Bind(&store.Cluster{})
+	cluster, err := store.New("west", memstore.New(nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ch.copier.Bind(cluster)
 	job := &Job{Mirror: store.Mirror{Topic: "t"}, duty: newIdleDuty(kind)}
 	job.Duty.Kind = kind
 	return &copyCall{Copier: ch.copier, job: job, feed: feedOf(stillReader(t), "t", sourceWith(9))}, log

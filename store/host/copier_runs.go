@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
@@ -27,7 +27,7 @@ var programRuns = runSet{hosts: map[*host]bool{}}
 // knownCopier returns the Copier that the host's data plane embeds or has called, or else the one that is bound to its
 // cluster, or nil.
 func (h *host) knownCopier() *Copier {
-	bound, _ := hostcall.AttachedTo(h.cluster).Load().(*Copier)
+	bound, _ := seam.Of(h.cluster).CopierSlot().Load().(*Copier)
 	return cmp.Or(h.copier.Load(), bound)
 }
 

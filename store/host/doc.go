@@ -17,8 +17,7 @@
 //
 // If the other cluster is in another process, the server's transport carries the calls of a Source, and the bytes of
 // [NewPeer] and [ServePeer]. A cluster in which several processes store topics implements [DataPlane] itself, with a
-// [Gate] for producers and [Job.CheckSource] for copying. A server with its own scheduler uses [store.Cluster.Work] and
-// [store.Cluster.Done] instead of this package.
+// [Gate] for producers and [Job.CheckSource] for copying.
 //
 // Limits and timings are described with [Options], [Host.Run] and [Tasks]. Package store/host/hosttest checks a log and
 // its tasks, and package store/servertest the API of a whole server. The manual shows

@@ -91,7 +91,7 @@ func (d *duty) localEnds(ctx context.Context) ([]int64, error) {
 
 // localTopic describes the duty's topic on this cluster. The result is zero if the server has no [store.Topics].
 func (d *duty) localTopic(ctx context.Context) (store.TopicInfo, error) {
-	local := d.host.cluster.Topics()
+	local := d.host.seam.Topics()
 	if local == nil {
 		return store.TopicInfo{}, nil
 	}

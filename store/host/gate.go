@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
@@ -152,7 +153,7 @@ func (g *Gate) AdmitDuty(ctx context.Context, cluster *store.Cluster, duty store
 		return nil
 	}
 
-	if err := shared.UnlessDue(cluster.Due(ctx, duty)); err != nil {
+	if err := shared.UnlessDue(seam.Of(cluster).Due(ctx, duty)); err != nil {
 		return err
 	}
 

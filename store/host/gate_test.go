@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -29,7 +30,7 @@ func TestThousandAppendsReadTheStoreAsOneDoes(t *testing.T) {
 	_, west := newSites(t)
 	west.createMirrors("dr", "mirrored", "stopped")
 	west.alter(link.Failover, "stopped")
-	_, err := west.cluster.Report(t.Context(), "dr", "stopped", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
+	_, err := seam.Of(west.cluster).Report(t.Context(), "dr", "stopped", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	west.must(err)
 	fetch := west.fetchDuty("mirrored")
 
@@ -265,7 +266,7 @@ func TestGateFollowsDeletions(t *testing.T) {
 
 			// Run learns late that the mirror topic is deleted, so its Fetch goes on beside the producers.
 			west.backend.AroundChange(deliverLate)
-			_, err := west.cluster.Report(t.Context(), "dr", topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+			_, err := seam.Of(west.cluster).Report(t.Context(), "dr", topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 			west.reset(topic, nil)
 			west.must(errors.Join(err, east.produce(topic, "not copied"), west.produce(topic, "new")))
 			time.Sleep(time.Second)

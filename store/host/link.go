@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
@@ -51,8 +52,8 @@ func (p prober) Describe() scheduler.Description {
 }
 
 func (p prober) Do(ctx context.Context, a *scheduler.Attempt) (scheduler.Pause, error) {
-	result, err := scheduler.Result(ctx, a, p.opts.storeTimeout(), func(ctx context.Context) (store.ProbeResult, error) {
-		return p.cluster.Probe(ctx, p.link.Name)
+	result, err := scheduler.Result(ctx, a, p.opts.storeTimeout(), func(ctx context.Context) (seam.ProbeResult, error) {
+		return seam.Of(p.cluster).Probe(ctx, p.link.Name)
 	})
 	switch {
 	case errors.Is(err, store.ErrLinkNotFound):
@@ -92,13 +93,13 @@ func (l linkTasks) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Paus
 }
 
 const (
-	// idleTick is the time between calls of [store.Cluster.Tick] while no deadline is pending. Tick is needed even
+	// idleTick is the time between calls of [seam.Store].Tick while no deadline is pending. Tick is needed even
 	// then, because it also removes from the store what is left of deleted links.
 	idleTick    = time.Minute
 	tickTimeout = 30 * time.Second
 )
 
-// ticker is the scheduler action that calls [store.Cluster.Tick], which enforces deadlines, such as the time after
+// ticker is the scheduler action that calls [seam.Store].Tick, which enforces deadlines, such as the time after
 // which a mirror topic with a missing source fails. The [follower] wakes it whenever a deadline may have begun.
 type ticker struct{ cluster *store.Cluster }
 
@@ -108,7 +109,7 @@ func (t ticker) Do(ctx context.Context, _ *scheduler.Attempt) (scheduler.Pause, 
 	ctx, cancel := context.WithTimeout(ctx, tickTimeout)
 	defer cancel()
 
-	result, err := t.cluster.Tick(ctx, time.Time{})
+	result, err := seam.Of(t.cluster).Tick(ctx, time.Time{})
 	if err != nil {
 		return 0, err
 	}

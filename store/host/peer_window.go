@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
@@ -105,7 +106,7 @@ func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 // shows a reason, a topic that must still ask for the fence keeps its slot or its place in the queue, and any other
 // topic loses it. Replace the topic's duties in the scheduler first, so that an earlier duty can't ask for a slot
 // afterwards.
-func (w *window) update(work *store.Work) {
+func (w *window) update(work *seam.Work) {
 	name, topic, state := work.Link.Name, work.Mirror.Topic, &work.Mirror.State
 	asks := slices.ContainsFunc(work.Duties, func(d store.Duty) bool { return d.Kind == fsm.AskPeerToReverse })
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -49,8 +50,8 @@ func (r *reversals) wantAdmitted(name string, want int) {
 }
 
 // workOf returns the work of a topic of link a.
-func workOf(topic string, state fsm.MirrorState, kind fsm.DutyKind) *store.Work {
-	return &store.Work{
+func workOf(topic string, state fsm.MirrorState, kind fsm.DutyKind) *seam.Work {
+	return &seam.Work{
 		Link: store.Link{Name: "a"}, Mirror: store.Mirror{Topic: topic, State: state},
 		Duties: []store.Duty{{Duty: fsm.Duty{Kind: kind}, Link: "a", Topic: topic}},
 	}
@@ -83,8 +84,8 @@ func TestWhatFreesThePlaceOfAReversal(t *testing.T) {
 	type step func(*reversals)
 	asking := workOf("0", fsm.MirrorState{Verb: fsm.ReversingToStart}, fsm.AskPeerToReverse)
 	draining := workOf("0", fsm.MirrorState{Verb: fsm.ReversingToStart, PeerFenced: true}, fsm.Drain)
-	get := func(w *store.Work) step { return func(r *reversals) { r.update(w) } }
-	fail := func(w *store.Work, err error) step {
+	get := func(w *seam.Work) step { return func(r *reversals) { r.update(w) } }
+	fail := func(w *seam.Work, err error) step {
 		return func(r *reversals) { r.noteSetback(&duty{Duty: w.Duties[0]}, err) }
 	}
 	wait := func(d time.Duration) step { return func(*reversals) { time.Sleep(d) } }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -143,7 +144,7 @@ func TestAnEmptyIDIsAFailedProbe(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newLogServers(t, nil)
 		west.peer.Store(new(renamedPeer(east.cluster, "")))
-		if got, err := west.cluster.Probe(t.Context(), "dr"); err != nil || got.Event != fsm.EventProbeFailed {
+		if got, err := seam.Of(west.cluster).Probe(t.Context(), "dr"); err != nil || got.Event != fsm.EventProbeFailed {
 			t.Errorf("the probe has reported %s, %v", got.Event, err)
 		}
 	})
@@ -157,7 +158,7 @@ func TestALinkWithoutARemoteIDRejectsItsOwnCluster(t *testing.T) {
 		west.must(err)
 
 		west.peer.Store(new(store.Peer(west.cluster)))
-		if got, err := west.cluster.Probe(t.Context(), "unchecked"); err != nil || got.Event != fsm.EventRemoteError {
+		if got, err := seam.Of(west.cluster).Probe(t.Context(), "unchecked"); err != nil || got.Event != fsm.EventRemoteError {
 			t.Errorf("the probe has reported %s, %v", got.Event, err)
 		}
 	})
@@ -180,7 +181,7 @@ func TestOnlyAPositiveAnswerEndsAReversal(t *testing.T) {
 		bubbleRun(t, c.name, func(t *testing.T) {
 			east, west := drainingLogs(t)
 			west.peer.Store(new(store.Peer(&fake.Peer{Peer: east.cluster, EditTopic: c.edit})))
-			if m, err := west.cluster.Report(t.Context(), "dr", "t", allDrained, nil); err != nil || m.State.Status != c.want {
+			if m, err := seam.Of(west.cluster).Report(t.Context(), "dr", "t", allDrained, nil); err != nil || m.State.Status != c.want {
 				t.Errorf("the topic is %s, %v; want %s", m.State.Status, err, c.want)
 			}
 		})
@@ -191,7 +192,7 @@ func TestNoReversalEndsAtAnUnknownOffset(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		_, west := drainingLogs(t)
 		west.with(func() { west.log(0).Leaderless = true })
-		if _, err := west.cluster.Report(t.Context(), "dr", "t", allDrained, nil); !errors.Is(err, &fsm.TransitionError{Code: "not-caught-up"}) {
+		if _, err := seam.Of(west.cluster).Report(t.Context(), "dr", "t", allDrained, nil); !errors.Is(err, &fsm.TransitionError{Code: "not-caught-up"}) {
 			t.Errorf("the report has the error %v", err)
 		}
 	})

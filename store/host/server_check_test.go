@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -13,7 +14,7 @@ func TestAHostAcceptsOnePartitionAndTheLongestID(t *testing.T) {
 		east, _ := newHosted(t, func(east, _ *hosted) {
 			east.topic = func(store.TopicInfo) store.TopicInfo { return logWithID(strings.Repeat("x", 64)) }
 		})
-		_, err := east.cluster.Topics().Topic(t.Context(), "t")
+		_, err := seam.Of(east.cluster).Topics().Topic(t.Context(), "t")
 		east.must(err)
 	})
 }

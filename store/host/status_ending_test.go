@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -62,7 +63,7 @@ func takeNameOf(s *copying, backend faultkv.Leaser) {
 	later, err := store.New(s.id, backend, &store.Options{Host: "h", Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	go func() {
-		for range later.Work(s.t.Context()) {
+		for range seam.Of(later).Work(s.t.Context(), nil) {
 		}
 	}()
 }

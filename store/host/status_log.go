@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
@@ -141,7 +142,7 @@ func (l *holdUpLog) logEnds(ctx context.Context) {
 	if len(l.warned) == 0 {
 		return
 	}
-	if _, err := l.cluster.WorkOutage(); err != nil {
+	if _, err := seam.Of(l.cluster).WorkOutage(); err != nil {
 		return
 	}
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -56,7 +57,7 @@ func TestAwaitIdle(t *testing.T) {
 		"a missing source": {
 			configs: []config{{"cluster.link.retry.timeout.ms", "30000"}}, want: 31 * time.Second,
 			prepare: func(t *testing.T, m *model) error {
-				_, err := m.world.Cluster("west").SourceMissing(t.Context(), mainLink, "T", nil)
+				_, err := seam.Of(m.world.Cluster("west")).SourceMissing(t.Context(), mainLink, "T", nil)
 				return err
 			},
 		},

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -235,11 +236,11 @@ func (m *mixClient) callMirror(ctx context.Context, call LinkCall) (store.Mirror
 		result, err := m.c.CreateMirror(ctx, name, &link.CreateMirrorRequest{SourceTopicName: call.Topic}, nil)
 		return result.Mirror, err
 	case "delete-topic":
-		return m.c.Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
+		return seam.Of(m.c).Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil)
 	case "drained":
-		return m.c.Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}, nil)
+		return seam.Of(m.c).Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | fsm.Synced}, nil)
 	case "source-failed":
-		return m.c.Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}, nil)
+		return seam.Of(m.c).Report(ctx, name, topic, fsm.MirrorEvent{Name: fsm.EventSourceFailed, Error: link.MirrorIllegalState}, nil)
 	}
 	result, err := m.c.AlterMirror(ctx, name, topic, link.Verb(call.Op), nil)
 	return result.Mirror, err

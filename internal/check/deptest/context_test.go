@@ -11,7 +11,7 @@ import (
 )
 
 // A value in a context changes what a call does, and its reader can't see that. Add a parameter instead, or a method to
-// store/internal/seam.
+// internal/lib/seam.
 func TestValuesInContexts(t *testing.T) {
 	want := []string{
 		// Copier.WriteTask must tell a task's call that is in time from a late one. Only the context passes through the

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
@@ -134,7 +135,7 @@ func check(t *testing.T, want *expected, keys store.Keyring, secrets bool, load 
 		if err != nil {
 			t.Fatal(err)
 		}
-		tick, err := c.Tick(ctx, hs.now)
+		tick, err := seam.Of(c).Tick(ctx, hs.now)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -109,7 +110,7 @@ func (s *twoProcesses) DeleteTopic(ctx context.Context, name string) error {
 		s.shared(name).counter++
 		return nil
 	})
-	return errors.Join(err, s.first.cluster.TopicDeleted(ctx, name))
+	return errors.Join(err, seam.Of(s.first.cluster).TopicDeleted(ctx, name))
 }
 
 func TestGatesOfSeveralProcesses(t *testing.T) {

@@ -28,7 +28,7 @@ func IgnoreOvertaken(err error) error {
 	return err
 }
 
-// UnlessDue turns the results of [store.Cluster.Due] into one error, which is nil if the duty is due.
+// UnlessDue turns the results of [seam.Store].Due into one error, which is nil if the duty is due.
 func UnlessDue(due bool, err error) error {
 	if err == nil && !due {
 		return ErrOvertaken

@@ -48,7 +48,7 @@ func TestAChangeOfTheLinkEndsARoundOfACLs(t *testing.T) {
 	for name, change := range map[string]func(*process){
 		"paused":        func(p *process) { p.link.State.Paused = true },
 		"created again": func(p *process) { p.link.ID = link.ID{2} },
-		"deleted":       func(p *process) { p.fail("GetLink", store.ErrLinkNotFound) },
+		"deleted":       func(p *process) { p.fail("ReadLink", store.ErrLinkNotFound) },
 		"other filters": func(p *process) { p.setConfig("acl.filters", `{"aclFilters":[]}`) },
 		"switched off":  func(p *process) { p.task(aclTask).State = link.TaskNotConfigured },
 	} {

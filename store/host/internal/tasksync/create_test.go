@@ -26,7 +26,7 @@ func TestAutoCreateSelects(t *testing.T) {
 		p.addSources("a")
 		p.mirrored = []string{"a", "b"}
 		p.start()
-		p.wantCount("ListMirrors", 1)
+		p.wantCount("ReadMirrors", 1)
 	})
 	run(t, createTask, "the topics of an incomplete list", func(_ *testing.T, p *process) {
 		p.addSources("a")
@@ -35,7 +35,7 @@ func TestAutoCreateSelects(t *testing.T) {
 		p.wantCalls("create", "a")
 		p.wantTask(createTask, link.TaskAuthorizationError, "denied")
 	})
-	for _, call := range []string{"ListMirrors", "Dial"} {
+	for _, call := range []string{"ReadMirrors", "Dial"} {
 		run(t, createTask, "nothing if "+call+" fails", func(_ *testing.T, p *process) {
 			p.addSources("a")
 			p.fail(call, errBroken)

@@ -89,5 +89,5 @@ func (d *Duty) IsInLastSync() bool { return d.closed.Load() }
 func (d *Duty) NoteTruncation() { d.memory.truncated.Store(true) }
 
 func (d *Duty) checkDue(ctx context.Context) error {
-	return shared.UnlessDue(d.engine.cfg.Cluster.Due(ctx, d.origin.Due()))
+	return shared.UnlessDue(d.engine.cfg.Seam.Due(ctx, d.origin.Due()))
 }

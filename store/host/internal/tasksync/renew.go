@@ -9,11 +9,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
 	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
-	"github.com/clusterlink-go/clusterlink/store/internal/linktask"
 )
 
 // defaultOffsetRetention is Kafka's default of offsets.retention.minutes.
