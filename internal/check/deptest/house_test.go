@@ -64,8 +64,8 @@ func initFuncs(tr *tree.Tree) (wrong []string) {
 	return wrong
 }
 
-// panics looks at every call of panic outside internal packages; only a
-// function named Must* may have one.
+// panics looks at every call of panic outside the plumbing; only a
+// function named Must* or must* may have one.
 func panics(tr *tree.Tree) (wrong []string) {
 	for _, p := range tr.Packages {
 		if isPlumbing(p) {
@@ -73,7 +73,7 @@ func panics(tr *tree.Tree) (wrong []string) {
 		}
 		for _, f := range p.Files {
 			for _, decl := range f.AST.Decls {
-				if fn, ok := decl.(*ast.FuncDecl); ok && strings.HasPrefix(fn.Name.Name, "Must") {
+				if fn, ok := decl.(*ast.FuncDecl); ok && strings.HasPrefix(strings.ToLower(fn.Name.Name), "must") {
 					continue
 				}
 				ast.Inspect(decl, func(n ast.Node) bool {

@@ -17,7 +17,7 @@ const Group = "platform.confluent.io"
 // inferred, unless CFKX documents it. The result must not be changed.
 func ClusterLink() *Field { return &clusterLink }
 
-var clusterLink = Field{Type: "object", Fields: fields(`
+var clusterLink = Field{Type: "object", Fields: mustParseFields(`
 apiVersion! [platform.confluent.io/v1beta1]
 kind [ClusterLink]
 metadata

@@ -103,8 +103,8 @@ func isPoint(r rune) bool { return r == '.' }
 // and the words alone or fixed.
 var fieldLine = regexp.MustCompile(`^(\t*)([\w.]+)(!?)(?::(\w+))?(?: \[([^\]]*)\])?(?: ~(\w+))?(?: =(\w+))?(?: > (\S+))?(?: @(\S+))?((?: alone| fixed)*)$`)
 
-// fields parses a table of fields. A field with one more tab belongs to the field above it.
-func fields(table string) []Field {
+// mustParseFields parses a table of fields. A field with one more tab belongs to the field above it.
+func mustParseFields(table string) []Field {
 	var root Field
 	open := []*Field{&root} // the possible parents of the next field
 	for line := range strings.Lines(strings.Trim(table, "\n")) {

@@ -19,7 +19,7 @@ func TerraformMirror() *Field { return &terraformMirror }
 // TerraformConfigs returns the accepted configs of a link. See [TerraformLink].
 func TerraformConfigs() *Field { return &terraformConfigs }
 
-var terraformLink = Field{Type: "object", Fields: fields(`
+var terraformLink = Field{Type: "object", Fields: mustParseFields(`
 link_name! =link fixed
 link_mode [DESTINATION SOURCE BIDIRECTIONAL] > link.mode fixed
 connection_mode [INBOUND OUTBOUND] > connection.mode fixed
@@ -55,7 +55,7 @@ credentials
 	secret! ~text =secret
 `, "\t")
 
-var terraformConfigs = Field{Type: "map", Fields: fields(`
+var terraformConfigs = Field{Type: "map", Fields: mustParseFields(`
 acl.filters
 acl.sync.enable
 acl.sync.ms
@@ -71,7 +71,7 @@ topic.config.sync.include @2.32
 topic.config.sync.ms
 `)}
 
-var terraformMirror = Field{Type: "object", Fields: fields(`
+var terraformMirror = Field{Type: "object", Fields: mustParseFields(`
 kafka_cluster!
 	id! =cluster fixed
 	rest_endpoint ~web =rest fixed
@@ -128,7 +128,7 @@ func TerraformAttributes(resourceType string) *Field { return terraformAttribute
 
 // terraformAttributes is from the schemas of version 2.83 (TF resource_*.go and data_source_*.go), and the meanings are from
 // its documentation. http_endpoint is the earlier name of rest_endpoint.
-var terraformAttributes = Field{Type: "object", Fields: fields(`
+var terraformAttributes = Field{Type: "object", Fields: mustParseFields(`
 confluent_kafka_cluster
 	id =cluster
 	bootstrap_endpoint =brokers
