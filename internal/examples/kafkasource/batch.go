@@ -23,15 +23,15 @@ type Batch []byte
 // The positions of the fields of a batch.
 const (
 	lengthAt, epochAt, magicAt, checksumAt, attributesAt = 8, 12, 16, 17, 21
-	lastDeltaAt, firstTimeAt, lastTimeAt, producerAt     = 23, 27, 35, 43
+	lastDeltaAt, producerAt                              = 23, 43
 	producerEpochAt, sequenceAt, countAt, recordsAt      = 51, 53, 57, 61
 )
 
 // The attributes of a batch of a transaction, and of its marker.
 const transactional, control = 0x10, 0x20
 
-// logAppendTime is the attribute of a batch whose timestamps the broker has set, and codec masks its compression.
-const logAppendTime, codec = 0x08, 0x07
+// logAppendTime is the attribute of a batch whose timestamps the broker has set.
+const logAppendTime = 0x08
 
 var (
 	castagnoli   = crc32.MakeTable(crc32.Castagnoli)
@@ -153,21 +153,13 @@ func (b Batch) Records() ([]*kgo.Record, error) {
 
 // decode returns the records of p, which has these batches. It fails unless it gets to their end: the client would skip a
 // damaged batch after a sound one in silence.
-func decode(opts kgo.ProcessFetchPartitionOpts, p *kmsg.FetchResponseTopicPartition, batches []Batch) (_ []*kgo.Record, err error) {
-	plain := decompressed{}
-	decoded, reached := kgo.ProcessFetchPartition(opts, p, plain, nil)
+func decode(opts kgo.ProcessFetchPartitionOpts, p *kmsg.FetchResponseTopicPartition, batches []Batch) ([]*kgo.Record, error) {
+	decoded, reached := kgo.ProcessFetchPartition(opts, p, decompressor, nil)
 	if decoded.Err != nil {
 		return nil, fmt.Errorf("the batch at offset %d is damaged: %w", reached, decoded.Err)
 	}
 	if reached != batches[len(batches)-1].Next() {
 		return nil, fmt.Errorf("the batch at offset %d is damaged", reached)
-	}
-
-	rest := decoded.Records
-	for _, b := range batches {
-		if rest, err = b.setTimestamps(rest, plain); err != nil {
-			return nil, fmt.Errorf("the batch at offset %d is damaged: %w", b.First(), err)
-		}
 	}
 	return decoded.Records, nil
 }
