@@ -67,7 +67,7 @@ type Cluster struct {
 	sessions          sessions
 	dials, peerTopics rounds
 	rangeSize         rangeSize
-	searches          searches
+	searches          keptSearches
 }
 
 // Connect returns a client. It sends nothing. The caller must call Close.
