@@ -150,7 +150,7 @@ func packages(t *testing.T, _ *tree.Tree) string {
 // The groups of internal packages, in order.
 const (
 	forLibrary     = "For the library"
-	forLinkctl     = "For linkctl and its readers"
+	forLinkctl     = "For linkctl"
 	forDevelopment = "For development"
 	withClients    = "Examples, and tests with real clients"
 )
@@ -185,8 +185,8 @@ func isNeededBy(all []repoPackage, p *repoPackage, groups ...string) bool {
 	})
 }
 
-// internalPackages returns the packages that users can't import. Those outside the library are only named, because
-// other pages explain them.
+// internalPackages returns the packages that users can't import. Those outside the library and linkctl are only named,
+// because other pages explain them.
 func internalPackages(t *testing.T, _ *tree.Tree) string {
 	t.Helper()
 	all := repository(t)
@@ -199,9 +199,12 @@ func internalPackages(t *testing.T, _ *tree.Tree) string {
 		}
 	}
 
-	text := "| " + forLibrary + " | what it does |\n|---|---|\n" + rows[forLibrary] + "\n"
+	text := ""
+	for _, group := range []string{forLibrary, forLinkctl} {
+		text += "| " + group + " | what it does |\n|---|---|\n" + rows[group] + "\n"
+	}
 	text += "| Other | packages |\n|---|---|\n"
-	for _, group := range []string{forLinkctl, forDevelopment, withClients} {
+	for _, group := range []string{forDevelopment, withClients} {
 		text += "| " + group + " | " + strings.Join(names[group], ", ") + " |\n"
 	}
 	return text

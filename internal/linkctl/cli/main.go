@@ -1,4 +1,4 @@
-// Package cli is the command linkctl. It checks cluster link definitions before they are applied, and shows
+// Package cli is the command linkctl, with its flags, help and output. It checks cluster link definitions before they are applied, and shows
 // the state machines, rules and config keys of this module.
 package cli
 
