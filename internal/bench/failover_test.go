@@ -260,7 +260,7 @@ func checkWritable(b *testing.B, c *store.Cluster, topics int) {
 }
 
 func openLoop(b *testing.B, s hostSetup) (*store.Cluster, func(context.Context) error) {
-	c, err := store.New("east", s.backend, &store.Options{Host: "host-1", Dialer: s.dialer, Metrics: s.metrics})
+	c, err := store.New("east", s.backend, &store.Options{Unencrypted: true, Host: "host-1", Dialer: s.dialer, Metrics: s.metrics})
 	must(b, err)
 	return c, func(ctx context.Context) error { return loopOverWork(ctx, c, s.fetching) }
 }

@@ -62,7 +62,7 @@ func open(b *testing.B, on kv.Backend) *store.Cluster {
 	b.Helper()
 	west, err := store.New("west", memstore.New(nil), nil)
 	must(b, err)
-	east, err := store.New("east", on, &store.Options{Dialer: dialer{west}})
+	east, err := store.New("east", on, &store.Options{Unencrypted: true, Dialer: dialer{west}})
 	must(b, err)
 	return east
 }

@@ -20,12 +20,14 @@ func Example() {
 	}
 	defer os.RemoveAll(dir)
 	ctx := context.Background()
+	key := []byte("32 random bytes, from your safe.")
+	keys := store.FixedKeys("key-1", map[string][]byte{"key-1": key})
 	open := func() (*store.Cluster, *boltstore.Store) {
 		file, err := boltstore.Open(filepath.Join(dir, "links.db"), nil)
 		if err != nil {
 			log.Fatal(err)
 		}
-		cluster, err := store.New("east", file, nil)
+		cluster, err := store.New("east", file, &store.Options{Keyring: keys})
 		if err != nil {
 			log.Fatal(err)
 		}

@@ -36,7 +36,7 @@ func TestAFailedSyncFailsLiveness(t *testing.T) {
 					}
 					return tx.Commit()
 				})
-				h, err := host.New("east", "h", s, idleServer{}, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+				h, err := host.New("east", "h", s, idleServer{}, &store.Options{Unencrypted: true, Logger: slog.New(slog.DiscardHandler)})
 				if err != nil {
 					t.Fatal(err)
 				}

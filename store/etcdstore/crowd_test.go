@@ -17,7 +17,7 @@ func TestCrowd(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	c, err := store.New("a", s, nil)
+	c, err := store.New("a", s, &store.Options{Unencrypted: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,13 @@ func Example() {
 	}
 	defer backend.Close()
 
-	cluster, err := store.New("east", backend, &store.Options{Host: "process-1"})
+	key, err := os.ReadFile("/etc/links/key-1") // 32 random bytes, the same in each process
+	if err != nil {
+		log.Fatal(err)
+	}
+	keys := store.FixedKeys("key-1", map[string][]byte{"key-1": key})
+
+	cluster, err := store.New("east", backend, &store.Options{Host: "process-1", Keyring: keys})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"go.uber.org/zap"
 
 	links "github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -31,7 +32,7 @@ func TestAClosedClientFailsLiveness(t *testing.T) {
 	}
 	defer client.Close()
 	s := open(t, client, "closed/")
-	h, err := host.New("east", "h", s, idleServer{}, nil)
+	h, err := host.New("east", "h", s, idleServer{}, &store.Options{Unencrypted: true})
 	if err != nil {
 		t.Fatal(err)
 	}

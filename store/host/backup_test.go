@@ -16,18 +16,15 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// internal/docs/RECOVERY.md shows keyFiles, backUp and load.
+// internal/docs/RECOVERY.md shows sealing, backUp and load.
 
-// keyFiles is a store.Keyring. Each key is a file in dir, whose name is the key's id.
-type keyFiles struct{ dir, current string }
-
-func (k keyFiles) Current() string { return k.current }
-
-// options are for host.New. With StartWithoutKeys, a server can start and fail over while a key is missing.
-func (k keyFiles) options() *store.Options { return &store.Options{Keyring: k, StartWithoutKeys: true} }
-
-func (k keyFiles) Key(_ context.Context, id string) ([]byte, error) {
-	return os.ReadFile(filepath.Join(k.dir, id))
+// sealing returns options for host.New.
+func sealing(keyFile string) (*store.Options, error) {
+	key, err := os.ReadFile(keyFile)
+	if err != nil {
+		return nil, err
+	}
+	return &store.Options{Keyring: store.FixedKeys("key-1", map[string][]byte{"key-1": key})}, nil
 }
 
 func backUp(ctx context.Context, h *host.Host, path string) error {
@@ -61,9 +58,11 @@ func TestASealedBackupIsLoadedOnlyWithItsKey(t *testing.T) {
 		}
 	}
 	withKey := func(fill byte) *store.Options {
-		keys := keyFiles{dir: t.TempDir(), current: "key-1"}
-		check(os.WriteFile(filepath.Join(keys.dir, keys.current), bytes.Repeat([]byte{fill}, 32), 0o600))
-		return keys.options()
+		file := filepath.Join(t.TempDir(), "key-1")
+		check(os.WriteFile(file, bytes.Repeat([]byte{fill}, 32), 0o600))
+		opts, err := sealing(file)
+		check(err)
+		return opts
 	}
 
 	h, err := host.New("east", "process-1", memstore.New(nil), &smallServer{}, withKey(1))

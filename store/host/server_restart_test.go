@@ -52,6 +52,7 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 				west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
 				west.createLink("dr", login...)
 				west.createLink("open")
+				east.createLink("open")
 				wantLink := func(name, phrase string) {
 					t.Helper()
 					if reply := west.host.Cluster().Do(asAdmin(t.Context()), store.Call{Operation: link.OpGetLink, Link: name}); !bytes.Contains(reply.Body, []byte(phrase)) {

@@ -25,15 +25,19 @@ func (e *encodableError) Unwrap() error { return e.error }
 func (e *encodableError) MarshalText() ([]byte, error) { return []byte(e.Error()), nil }
 
 // decodeError returns the error for a text that was decoded from JSON, or nil for null. The texts of
-// [scheduler.ErrStuck] and errEnding become those errors again, because [Status.Liveness] looks for them.
+// [scheduler.ErrStuck], errEnding and errTaskInError become those errors again, because [Status.Liveness] and
+// [Status.Err] look for them.
 func decodeError(text *string) error {
 	switch {
 	case text == nil:
 		return nil
 	case *text == scheduler.ErrStuck.Error():
 		return scheduler.ErrStuck
-	case strings.HasPrefix(*text, errEnding.Error()):
-		return fmt.Errorf("%w%s", errEnding, strings.TrimPrefix(*text, errEnding.Error()))
+	}
+	for _, known := range []error{errEnding, errTaskInError} {
+		if rest, ok := strings.CutPrefix(*text, known.Error()); ok {
+			return fmt.Errorf("%w%s", known, rest)
+		}
 	}
 	return encodable(errors.New(*text))
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -21,7 +22,7 @@ func (idleServer) Tasks() *host.Tasks {
 func TestAClosedPoolFailsLiveness(t *testing.T) {
 	pool := newPool(t, server(t))
 	s := open(t, pool, newSchema(), nil)
-	h, err := host.New("east", "h", s, idleServer{}, nil)
+	h, err := host.New("east", "h", s, idleServer{}, &store.Options{Unencrypted: true})
 	if err != nil {
 		t.Fatal(err)
 	}

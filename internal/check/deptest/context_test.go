@@ -24,6 +24,8 @@ func TestValuesInContexts(t *testing.T) {
 		// Only to record calls that hang; a call does the same without it. The host reaches a Peer through exported
 		// methods of the store, which can get no new parameter.
 		"store/internal/hostcall: workKey{}",
+		// store.New must know a memstore behind the user's wrapper, which passes on nothing but the arguments of its calls.
+		"store/internal/kvutil: inMemoryKey{}",
 		"store: actorKey{}",
 		// FindMirror promises that Topics may call it. Only the context passes through the server's code between them.
 		"store: withinTopics{}",

@@ -157,7 +157,7 @@ func openServer(t *testing.T, id string, backend kv.Backend) *server {
 	s := &server{t: t}
 	s.Copier = storehost.NewCopier(&s.log, func(context.Context, *store.Link) (storehost.Source, error) { return s.other.Source(), nil })
 	var err error
-	s.host, err = storehost.New(id, "h", backend, s, &store.Options{Logger: slog.New(slog.DiscardHandler)})
+	s.host, err = storehost.New(id, "h", backend, s, &store.Options{Unencrypted: true, Logger: slog.New(slog.DiscardHandler)})
 	must(t, err)
 	s.Bind(s.host.Cluster())
 	return s

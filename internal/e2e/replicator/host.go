@@ -64,7 +64,7 @@ func New(o Options) (*Host, error) {
 		return nil, err
 	}
 	h := &Host{Options: o, own: own}
-	if h.host, err = host.New(o.ClusterID, o.Name, o.Backend, h, &store.Options{Logger: o.Log}); err != nil {
+	if h.host, err = host.New(o.ClusterID, o.Name, o.Backend, h, &store.Options{Unencrypted: true, Logger: o.Log}); err != nil {
 		own.Close()
 		return nil, err
 	}

@@ -66,7 +66,7 @@ func (c *child) run() error {
 	if err != nil {
 		return err
 	}
-	east, err := store.New("east", backend, &store.Options{Host: c.Name + " for west", Topics: from.cluster})
+	east, err := store.New("east", backend, &store.Options{Unencrypted: true, Host: c.Name + " for west", Topics: from.cluster})
 	if err != nil {
 		return err
 	}

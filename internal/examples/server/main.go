@@ -120,7 +120,7 @@ func (b *broker) serveHealth(mux *http.ServeMux) {
 		})
 	}
 	handle("GET /live/"+b.id, func(s host.Status) bool { return s.Liveness() != nil })
-	handle("GET /health/"+b.id, func(s host.Status) bool { return s.Err() != nil || s.Failed+s.TasksInError > 0 })
+	handle("GET /health/"+b.id, func(s host.Status) bool { return s.Err() != nil })
 }
 
 // serve answers the API, health checks and the clients. These use only the first partition of a topic.

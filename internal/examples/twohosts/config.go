@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"encoding/hex"
 	"errors"
 	"flag"
@@ -10,6 +9,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/clusterlink-go/clusterlink/store"
 
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -27,7 +28,7 @@ type config struct {
 	apiAddress, clustersAddress string
 	postgres                    *pgxpool.Config
 	password                    string
-	key                         singleKey
+	keys                        store.Keyring // seals the passwords of links
 }
 
 // readConfig reads the arguments and the environment. Its errors omit those of the parsers, which can quote a secret.
@@ -59,21 +60,10 @@ func readConfig(args []string) (*config, error) {
 		return nil, fmt.Errorf("set %s to the password with which other clusters log in", passwordVariable)
 	}
 
-	c.key, err = hex.DecodeString(os.Getenv(keyVariable))
-	if err != nil || len(c.key) != 32 {
+	key, err := hex.DecodeString(os.Getenv(keyVariable))
+	if err != nil || len(key) != 32 {
 		return nil, fmt.Errorf("set %s to 64 hexadecimal digits, as from: openssl rand -hex 32", keyVariable)
 	}
+	c.keys = store.FixedKeys("1", map[string][]byte{"1": key})
 	return c, nil
-}
-
-// singleKey is a store.Keyring with one key, which seals the passwords of links.
-type singleKey []byte
-
-func (singleKey) Current() string { return "1" }
-
-func (k singleKey) Key(_ context.Context, id string) ([]byte, error) {
-	if id != k.Current() {
-		return nil, fmt.Errorf("this server has no key %q", id)
-	}
-	return k, nil
 }

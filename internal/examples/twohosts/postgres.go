@@ -84,7 +84,7 @@ func openLinks(ctx context.Context, c *config, pool *pgxpool.Pool) (*pgstore.Sto
 	if err != nil {
 		return nil, err
 	}
-	if _, err := store.New(c.clusterID, links, &store.Options{Keyring: c.key}); err != nil {
+	if _, err := store.New(c.clusterID, links, &store.Options{Keyring: c.keys}); err != nil {
 		return nil, errors.Join(err, links.Close())
 	}
 	return links, nil
@@ -95,7 +95,7 @@ func openLinks(ctx context.Context, c *config, pool *pgxpool.Pool) (*pgstore.Sto
 func runActive(ctx context.Context, c *config, s *server, owned storage, links kv.Backend) error {
 	b := newBroker(owned, c.password)
 	h, err := outlastOutage(ctx, func() (*host.Host, error) {
-		return host.New(c.clusterID, hostName, links, b, &store.Options{Keyring: c.key})
+		return host.New(c.clusterID, hostName, links, b, &store.Options{Keyring: c.keys})
 	})
 	if err != nil {
 		return unlessStopped(err)

@@ -174,7 +174,7 @@ func TestDeepPostgresFailedRunReleasesTheLog(t *testing.T) {
 	key, err := hex.DecodeString(testKey)
 	east.check(err)
 	b := newBroker(&memoryStorage{}, "")
-	sameName, err := host.New("east", hostName, links, b, &store.Options{Keyring: singleKey(key)})
+	sameName, err := host.New("east", hostName, links, b, &store.Options{Keyring: store.FixedKeys("1", map[string][]byte{"1": key})})
 	east.check(err)
 	b.use(sameName.Cluster())
 

@@ -148,13 +148,8 @@ func (s *server) checkHealth(ctx context.Context) error {
 		return s.checkStandby(ctx)
 	}
 
-	switch status := service.monitor.Status(); {
-	case !s.isActive():
+	if !s.isActive() {
 		return errors.New("this process can't renew its lease")
-	case status.Err() != nil:
-		return status.Err()
-	case status.Failed+status.TasksInError > 0:
-		return fmt.Errorf("%d FAILED mirror topics, %d tasks in error", status.Failed, status.TasksInError)
 	}
-	return nil
+	return service.monitor.Status().Err()
 }
