@@ -49,7 +49,7 @@ type TopicInfo struct {
 	Compacted          bool
 	TombstoneRetention time.Duration
 	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then
-	// copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
+	// usually copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
 	WasCompacted bool
 	// Retention is nil if it is unknown. Unless both clusters set it, the dry run of a restore does not count the old
 	// records that the restored topic loses to a shorter retention of its new source.
