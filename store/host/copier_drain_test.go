@@ -9,18 +9,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
-// promoteBesideCleaner promotes a topic that has "k=old", and lacks the record missed. Right after each of the next
-// descriptions, up to a number of rewrites, the source gets a new value of k and compacts the topic. It returns the last
-// record of k in the promoted topic.
-func promoteBesideCleaner(t *testing.T, missed string, rewrites int64) (last string) {
-	var left atomic.Int64
-	east, west := newCopying(t, func(east, west *copying) {
+// promoteBesideCleaner requests the promotion of a topic that has "k=old", and lacks the record missed. Right after each of
+// the next descriptions, the source gets a new value of k and compacts the topic. left counts these rewrites down.
+func promoteBesideCleaner(t *testing.T, missed string, rewrites int64) (east, west *copying, left *atomic.Int64) {
+	left = new(atomic.Int64)
+	east, west = newCopying(t, func(east, west *copying) {
 		west.line.delay = 50 * time.Millisecond
 		west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
 			answer, err := next()
@@ -42,17 +42,21 @@ func promoteBesideCleaner(t *testing.T, missed string, rewrites int64) (last str
 	east.produce("t", 0, missed, "other=1")
 	left.Store(rewrites)
 	west.alter(link.Promote, "t")
-	west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+	return east, west, left
+}
 
-	ofKey := slices.DeleteFunc(west.logs.Values("t", 0), func(record string) bool { return !strings.HasPrefix(record, "k=") })
+func (s *copying) lastOfKey() string {
+	ofKey := slices.DeleteFunc(s.logs.Values("t", 0), func(record string) bool { return !strings.HasPrefix(record, "k=") })
 	return ofKey[len(ofKey)-1]
 }
 
 func TestPromotionCopiesWhatReplacedAnUncopiedRecord(t *testing.T) {
 	for name, missed := range map[string]string{"a tombstone": "k=", "a value": "k=acknowledged"} {
-		for _, rewrites := range []int64{1, 2, 3} {
+		for _, rewrites := range []int64{1, 2, 3, 4, 12} {
 			bubbleRun(t, fmt.Sprintf("%s, replaced %d times", name, rewrites), func(t *testing.T) {
-				if got, want := promoteBesideCleaner(t, missed, rewrites), fmt.Sprint("k=new", rewrites); got != want {
+				_, west, _ := promoteBesideCleaner(t, missed, rewrites)
+				west.awaitStatus("t", link.MirrorStopped, time.Duration(max(10, 3*rewrites))*time.Second)
+				if got, want := west.lastOfKey(), fmt.Sprint("k=new", rewrites); got != want {
 					t.Errorf("the promoted topic has %q, want %q", got, want)
 				}
 			})
@@ -60,6 +64,48 @@ func TestPromotionCopiesWhatReplacedAnUncopiedRecord(t *testing.T) {
 	}
 }
 
-func TestPromotionEndsAlthoughEachReadHasAGap(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) { promoteBesideCleaner(t, "k=", 1_000_000) })
+func TestPromotionOfACompactedTopicWaitsWhileEachReadHasAGap(t *testing.T) {
+	for _, end := range []string{"the producers stop", "a failover"} {
+		bubbleRun(t, end, func(t *testing.T) {
+			east, west, left := promoteBesideCleaner(t, "k=", 1_000_000)
+			time.Sleep(2 * time.Minute)
+			west.awaitStatus("t", link.MirrorPendingStopped, 0)
+			west.wantReason("t", "a deleted key could stay; stop its producers")
+
+			if end == "a failover" {
+				west.alter(link.Failover, "t")
+				west.awaitStatus("t", link.MirrorStopped, time.Second)
+				return
+			}
+			left.Store(0)
+			west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+			if got, want := west.lastOfKey(), east.lastOfKey(); got != want {
+				t.Errorf("the promoted topic has %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+// The source can't tell the markers from compacted records, so each read has a gap.
+func TestPromotionOfAnUncompactedTopicEndsBesideATransactionalProducer(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var isProducing atomic.Bool
+		east, west := newMirrored(t, func(east, west *copying) {
+			west.line.delay = 50 * time.Millisecond
+			east.logs.Describe = func(_ *fakeplane.Topic, info *store.TopicInfo) { info.WasCompacted = true }
+			west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
+				if isProducing.Load() {
+					east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].End++ })
+					east.produce("t", 0, "b")
+				}
+				return next()
+			}
+		})
+		west.alter(link.Pause, "t")
+		settle()
+		east.produce("t", 0, "b")
+		isProducing.Store(true)
+		west.alter(link.Promote, "t")
+		west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
+	})
 }
