@@ -42,6 +42,8 @@ type comparedLogs struct {
 type partitionComparison struct {
 	logs   comparedLogs
 	result CutComparison
+	// hasMetLast is set once the last local entry of the comparison has met its counterpart in the source.
+	hasMetLast bool
 	// tail is nil when the comparison has ended.
 	tail *tail
 }
@@ -62,7 +64,7 @@ func (c *Copier) PrefixOfSource(ctx context.Context, job *Job) (bool, error) {
 	}
 
 	if call := job.copierCall(); call.source != nil {
-		rc.resume(&call.feed.copy)
+		rc.resume(&call.feed.copy.compared)
 	}
 	var partitions []int
 	for p := range rc.own.Partitions {
@@ -99,7 +101,7 @@ func (c *Copier) CompareBelow(ctx context.Context, job *Job, cuts []int64) ([]Cu
 	}
 	defer rc.feed.close()
 
-	rc.resume(&kept.copy)
+	rc.resume(&kept.copy.compared)
 	partitions := make([]int, min(len(cuts), rc.own.Partitions, rc.source.Partitions))
 	for p := range partitions {
 		partitions[p] = p
@@ -167,10 +169,10 @@ func (c *Copier) beginComparison(ctx context.Context, job *Job) (*recordComparis
 
 // resume makes the comparison go on from the one in memory, and leave its progress there. It does nothing for a source
 // without Leaders, whose log may have been replaced unseen.
-func (rc *recordComparison) resume(memory *copyMemory) {
+func (rc *recordComparison) resume(memory *[]partitionComparison) {
 	if rc.source.Leaders != nil {
-		copy(rc.partitions, memory.compared)
-		memory.compared, rc.isKept = rc.partitions, true
+		copy(rc.partitions, *memory)
+		*memory, rc.isKept = rc.partitions, true
 	}
 }
 
@@ -345,7 +347,7 @@ func (rc *recordComparison) compareTails(ctx context.Context, tails map[int]*tai
 		rc.feed.release(taken)
 		for _, a := range taken {
 			c := &rc.partitions[a.cursor.partition]
-			err := rc.calls.do(ctx, "Log.CompareEntries", func() error { return rc.compareEntries(c.tail, a.Entries, &c.result) })
+			err := rc.calls.do(ctx, "Log.CompareEntries", func() error { return rc.compareEntries(c, a.Entries) })
 			if err != nil {
 				return err
 			}
@@ -365,8 +367,9 @@ func (rc *recordComparison) compareTails(ctx context.Context, tails map[int]*tai
 	}
 }
 
-// compareEntries compares the local entries of a tail with theirs, the entries of the source, and updates result.
-func (rc *recordComparison) compareEntries(t *tail, theirs []Entry, result *CutComparison) error {
+// compareEntries compares the local entries of c.tail with theirs, the entries of the source, and updates c.
+func (rc *recordComparison) compareEntries(c *partitionComparison, theirs []Entry) error {
+	t, result := c.tail, &c.result
 	ours := t.entries
 	for len(ours) > 0 && len(theirs) > 0 && !result.Differs {
 		own, other := ours[0], theirs[0]
@@ -374,6 +377,10 @@ func (rc *recordComparison) compareEntries(t *tail, theirs []Entry, result *CutC
 			pair, err := rc.comparePair(own, other, from, until)
 			if err != nil {
 				return err
+			}
+			// Batches of markers share no record. After compaction, that may also mean that the source has removed them.
+			if t.step == 1 && len(ours) == 1 && (pair.Shared || !rc.source.Compacted && !rc.source.WasCompacted) {
+				c.hasMetLast = true
 			}
 			pair.Shared = pair.Shared || pair.Differs || result.Shared
 			*result = pair

@@ -63,8 +63,9 @@ func TestComparingEntries(t *testing.T) {
 	} {
 		hasBatches := slices.ContainsFunc(c.ours, func(e Entry) bool { return e.LastDelta > 0 })
 		for _, log := range []Log{batchLog{}, &notingLog{}} {
-			var got CutComparison
-			err := (&recordComparison{log: log}).compareEntries(&tail{entries: c.ours, from: 2, until: 8}, c.theirs, &got)
+			compared := partitionComparison{tail: &tail{entries: c.ours, from: 2, until: 8}}
+			err := (&recordComparison{log: log}).compareEntries(&compared, c.theirs)
+			got := compared.result
 			if _, canCompare := log.(BatchLog); hasBatches && !canCompare {
 				if !errors.Is(err, kv.ErrMisuse) {
 					t.Errorf("%s: without a BatchLog, the error is %v", name, err)

@@ -85,7 +85,7 @@ func TestAnEmptyPartitionAsksForNoEpoch(t *testing.T) {
 	log.info.StartOffsets[1] = 5
 	log.state = []byte(`{"version":1,"topic_id":"id","source_epochs":[{"epoch":7,"min_end":5},{"epoch":7,"min_end":5}]}`)
 
-	mirror, err := k.describeMirror(t.Context())
+	mirror, _, err := k.describeMirror(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
