@@ -138,3 +138,21 @@ func TestHintForSwappedFiltersMovesThemFirst(t *testing.T) {
 		t.Errorf("got %+v", problems)
 	}
 }
+
+// With only one of the operations, the link would copy fewer ACLs.
+func TestHintForAListOfOperationsAsksForAnEntryForEach(t *testing.T) {
+	for operations, want := range map[string]string{
+		"read,write":                 "Write one entry for each operation: READ, WRITE.",
+		"READ | DESCRIBE_CONFIGS":    "Write one entry for each operation: READ, DESCRIBE_CONFIGS.",
+		"Describe and Write; Create": "Write one entry for each operation: WRITE, CREATE, DESCRIBE.",
+		"describe configs":           "Use DESCRIBE_CONFIGS;",
+		"alter describe_configs":     "Write one entry for each operation: ALTER, DESCRIBE_CONFIGS.",
+		"reads":                      "Use READ;",
+	} {
+		acls := `{"aclFilters":[{"resourceFilter":{"resourceType":"topic","patternType":"any"},"accessFilter":{"operation":"` + operations + `","permissionType":"any"}}]}`
+		problems := Create(link.NewCreateRequest(dest("acl.sync.enable", "true", "acl.filters", acls)...), nil)
+		if len(problems) != 1 || !strings.HasPrefix(problems[0].Hint, want) {
+			t.Errorf("%s: got %+v, want the hint %q", operations, problems, want)
+		}
+	}
+}
