@@ -15,11 +15,11 @@ type drawing struct {
 var drawings = map[string]drawing{
 	formatMermaid: {
 		begin: "flowchart LR\n", node: "    c%d[\"%s\"]\n", edge: "    c%[1]d -->|\"%[3]s\"| c%[2]d\n",
-		escapes: strings.NewReplacer("&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;", "#", "&num;"),
+		escapes: strings.NewReplacer("&", "&amp;", `"`, "&quot;", "<", "&lt;", ">", "&gt;", "#", "&num;", "`", "&grave;", "%", "&percnt;"),
 	},
 	formatDOT: {
 		begin: "digraph links {\n    rankdir=LR\n", node: "    c%d [label=\"%s\"]\n", edge: "    c%d -> c%d [label=\"%s\"]\n", end: "}\n",
-		escapes: strings.NewReplacer(`\`, `\\`, `"`, `\"`),
+		escapes: strings.NewReplacer(`\`, `\\`, `"`, `\"`, "&", "&amp;"),
 	},
 }
 

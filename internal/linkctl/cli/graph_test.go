@@ -47,3 +47,12 @@ func TestGraphOfDirectory(t *testing.T) {
 		})
 	}
 }
+
+func TestDiagramsEscapeNames(t *testing.T) {
+	const request = `{"link_name":"` + "`a%%{b&amp;" + `","request":{"source_cluster_id":"lkc-east","configs":[{"name":"bootstrap.servers","value":"a:9092"}]}}`
+	for format, want := range map[string]string{"mermaid": `|"&grave;a&percnt;&percnt;{b&amp;amp;"|`, "dot": "label=\"`a%%{b&amp;amp;\""} {
+		if _, out, errs := callWith(request, "graph", "--format", format, "-"); !strings.Contains(out, want) {
+			t.Errorf("%s lacks %s:\n%s%s", format, want, out, errs)
+		}
+	}
+}

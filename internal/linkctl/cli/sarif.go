@@ -93,7 +93,7 @@ func sarifReport(list []*lint.Definition, identify lint.Identifier) object {
 }
 
 func notification(level, text string, at ...object) object {
-	n := object{"level": level, "message": object{"text": clean(text)}}
+	n := object{"level": level, "message": messageObject(clean(text))}
 	if at != nil {
 		n["locations"] = at
 	}
@@ -150,7 +150,7 @@ func (s *sarif) problem(d *lint.Definition, p *validate.Problem) {
 	}
 	result, _ := json.Marshal(object{ // can't fail for strings and numbers
 		"ruleId": p.Code, "ruleIndex": index, "level": level(p.Severity),
-		"message":             object{"text": message(p)},
+		"message":             messageObject(message(p)),
 		"locations":           []object{at},
 		"partialFingerprints": object{fingerprintName: s.fingerprint(d, p)},
 		"properties": object{"item": d.Item.Index}.with("key", p.Key).with("parameter", p.Parameter).
@@ -158,6 +158,11 @@ func (s *sarif) problem(d *lint.Definition, p *validate.Problem) {
 	})
 	s.results = append(s.results, result)
 }
+
+// messageObject returns a text as a message of SARIF, where a single brace belongs to a placeholder (SARIF 2.1.0, 3.11.5).
+func messageObject(text string) object { return object{"text": doubledBraces.Replace(text)} }
+
+var doubledBraces = strings.NewReplacer("{", "{{", "}", "}}")
 
 // message returns the message and the hint of a problem.
 func message(p *validate.Problem) string {

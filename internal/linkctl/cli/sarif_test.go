@@ -288,3 +288,17 @@ func TestSARIFShapeCanFail(t *testing.T) {
 		}
 	}
 }
+
+// In a message, a viewer reads }} as }, and {0} as a placeholder (SARIF 2.1.0, 3.11.5).
+func TestSARIFDoublesTheBracesOfMessages(t *testing.T) {
+	const properties = "bootstrap.servers=a.example.com:9092\nacl.sync.enable=true\n"
+	_, out, _ := callWith(properties, "check", "--input", "properties", "--format", "sarif", "-")
+	for _, want := range []string{`{{\"aclFilters\":[{{\"resourceFilter\":{{`, `\"any\"}}}}]}}`} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the log lacks %s:\n%s", want, out[strings.Index(out, `"results"`):][:1500])
+		}
+	}
+	if got := notification("error", "no {0}")["message"].(object)["text"]; got != "no {{0}}" {
+		t.Errorf("a notification says %q", got)
+	}
+}
