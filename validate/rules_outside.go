@@ -69,7 +69,7 @@ var outsideRules = []*Rule{
 		Title:   "In this release, truncate-and-restore can lose data.",
 		Why:     "Topics with Tiered Storage can lose or corrupt records without a message.",
 		Cure:    "Upgrade the cluster first.",
-		Example: `{"format":"cli","edition":"platform:8.0","text":"kafka-mirrors --bootstrap-server b:9092 --describe --links west\nkafka-mirrors --bootstrap-server b:9092 --truncate-and-restore --topics orders --link west\n"}`,
+		Example: `{"format":"cli","edition":"platform:8.0","text":"kafka-mirrors --bootstrap-server b:9092 --truncate-and-restore --topics orders --link west --validate-only\n"}`,
 	},
 	{
 		Code: "mirror-over-stopped-topic", Severity: SeverityWarning, Confidence: link.Observed, Source: "LAB1",
@@ -83,7 +83,7 @@ var outsideRules = []*Rule{
 		Title:   "A mirror topic fails over while it is being restored.",
 		Why:     "Records that were not copied yet are lost.",
 		Cure:    "Wait until the mirror topic is ACTIVE and its lag is 0.",
-		Example: `{"format":"cli","text":"confluent kafka mirror describe orders --link west --cluster lkc-b\nconfluent kafka mirror truncate-and-restore orders --link west --cluster lkc-b\nconfluent kafka mirror failover orders --link west --cluster lkc-b\n"}`,
+		Example: `{"format":"cli","text":"confluent kafka mirror truncate-and-restore orders --link west --cluster lkc-b --dry-run\nconfluent kafka mirror truncate-and-restore orders --link west --cluster lkc-b\nconfluent kafka mirror failover orders --link west --cluster lkc-b\n"}`,
 	},
 	{
 		Code: codes.StoppedTopicDeleted, Severity: SeverityWarning, Confidence: link.Documented, Source: "TF resource_kafka_mirror_topic.go",

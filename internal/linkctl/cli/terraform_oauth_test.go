@@ -187,3 +187,28 @@ func TestAStateWarnsOfALinkWithoutALogin(t *testing.T) {
 		}
 	}
 }
+
+// The provider uses its own API key neither for a link nor for a mirror topic.
+func TestOnlyOAuthExcusesMissingCredentials(t *testing.T) {
+	const (
+		key   = `kafka_api_key = var.key`
+		oauth = "oauth {\noauth_external_token_url = var.url\n}"
+		topic = "resource \"confluent_kafka_mirror_topic\" \"a\" {\nsource_kafka_topic { topic_name = \"a\" }\ncluster_link { link_name = \"dr\" }\nkafka_cluster {\nid = \"lkc-west\"\n"
+		link  = "resource \"confluent_cluster_link\" \"dr\" {\nlink_name = \"dr\"\nsource_kafka_cluster {\nid = \"lkc-east\"\nbootstrap_endpoint = \"SASL_SSL://east.example.com:9092\"\n" +
+			"credentials {\nkey = var.east_key\nsecret = var.east_secret\n}\n}\ndestination_kafka_cluster {\nid = \"lkc-west\"\n"
+		address = "rest_endpoint = \"https://west.example.com:443\"\n"
+	)
+	for name, c := range map[string]struct{ provider, resource, want string }{
+		"a link":                    {key, link + address, "destination_kafka_cluster has no credentials"},
+		"a link with only the id":   {key, link, "destination_kafka_cluster has no rest_endpoint and no credentials"},
+		"a topic":                   {key, topic + address, "kafka_cluster has no credentials"},
+		"a topic with only the id":  {key, topic, "kafka_cluster has no rest_endpoint and no credentials"},
+		"a link with OAuth":         {oauth, link + address, ""},
+		"a mirror topic with OAuth": {oauth, topic + address, ""},
+	} {
+		file := writeTemporary(t, "main.tf", "provider \"confluent\" {\n"+c.provider+"\n}\n"+c.resource+"}\n}\n")
+		if code, out, _ := call("check", file); code != exitOK || !strings.Contains(out, c.want) || strings.Contains(out, "missing-field") != (c.want != "") {
+			t.Errorf("%s: exit code %d, want %q in\n%s", name, code, c.want, out)
+		}
+	}
+}

@@ -92,6 +92,8 @@ type world struct {
 	// restoring are the topics whose restore has begun since the last look at a topic.
 	restoring  []*topic
 	lagChecked bool
+	// lossCounted is set after the first restore, or its dry run.
+	lossCounted bool
 	// limited is set once a limit was reported.
 	limited bool
 }

@@ -47,16 +47,17 @@ func TestWhatStaysKnown(t *testing.T) {
 		look    = "confluent kafka mirror list" + west
 		promote = "confluent kafka mirror promote orders" + west
 		restore = "confluent kafka mirror truncate-and-restore orders" + west
+		count   = "confluent kafka mirror truncate-and-restore users --dry-run" + west
 		remove  = "confluent kafka link delete west" + on
 		refused = "warning operation-refused-in-state"
 		again   = "mirror-over-stopped-topic"
 	)
 	for _, s := range []sequence{
-		{"the hint names the verbs that work", []string{look, mirror, restore}, []string{"3 " + refused + "...Remove the verb, or wait until the topic has a status that allows it. Possible in this status: promote, failover, pause"}},
-		{"another topic", []string{look, mirror, "confluent kafka mirror pause prices" + west, restore}, []string{"4 " + refused}},
-		{"a topic in a variable", []string{look, mirror, `confluent kafka mirror pause "$T"` + west, restore}, nil},
-		{"a pattern", []string{look, mirror, `curl -X POST https://h/kafka/v3/clusters/lkc-b/links/west/mirrors:pause -d '{"mirror_topic_name_pattern":"o.*"}'`, restore}, nil},
-		{"a stray argument", []string{mirror, "confluent kafka link describe west east" + on, restore}, []string{"2 warning stray-argument"}},
+		{"the hint names the verbs that work", []string{count, mirror, restore}, []string{"3 " + refused + "...Remove the verb, or wait until the topic has a status that allows it. Possible in this status: promote, failover, pause"}},
+		{"another topic", []string{count, mirror, "confluent kafka mirror pause prices" + west, restore}, []string{"4 " + refused}},
+		{"a topic in a variable", []string{count, mirror, `confluent kafka mirror pause "$T"` + west, restore}, nil},
+		{"a pattern", []string{count, mirror, `curl -X POST https://h/kafka/v3/clusters/lkc-b/links/west/mirrors:pause -d '{"mirror_topic_name_pattern":"o.*"}'`, restore}, nil},
+		{"a stray argument", []string{count, mirror, "confluent kafka link describe west east" + on, restore}, []string{"3 warning stray-argument"}},
 		{"a deleted topic in a variable", []string{mirror, look, promote, `confluent kafka topic delete "$T"` + on, mirror}, nil},
 		{"another deleted topic", []string{mirror, look, promote, "confluent kafka topic delete prices" + on, mirror}, []string{"5 warning " + again}},
 		{"a deleted link in a variable", []string{create, `confluent kafka link delete "$L"` + on, create}, nil},
@@ -157,6 +158,27 @@ func TestCommandsOfKafkaMirrors(t *testing.T) {
 		{"a start in another mirror", []string{do("--stop", "a"), tool + "up --start --topics a", do("--pause", "a")}, []string{"3 " + refused}},
 		{"only a new name is checked", []string{tool + "'d r' --describe"}, nil},
 		{"a wrong new name", []string{tool + "'d r' --create"}, []string{"1 error kafka-mirror-command", "1 error kafka-mirror-name"}},
+	} {
+		s.check(t)
+	}
+}
+
+// No lag shows how many records a restore deletes.
+func TestOnlyADryRunCountsBeforeARestore(t *testing.T) {
+	const (
+		west    = " --link west --cluster lkc-b"
+		restore = "confluent kafka mirror truncate-and-restore orders" + west
+		warning = "2 warning operation-without-a-look: truncate-and-restore can't be undone, and no dry run...Run the verb with --dry-run"
+	)
+	for _, s := range []sequence{
+		{"a list", []string{"confluent kafka mirror list" + west, restore}, []string{warning}},
+		{"a description", []string{"confluent kafka mirror describe orders" + west, restore}, []string{warning}},
+		{"the dry run of another verb", []string{"confluent kafka mirror promote users --dry-run" + west, restore}, []string{warning}},
+		{"a dry run after it", []string{"true", restore, restore + " --dry-run"}, []string{warning}},
+		{"its dry run", []string{restore + " --dry-run", restore, "confluent kafka mirror failover payments" + west}, nil},
+		{"its dry run by curl", []string{
+			`curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-b/links/west/mirrors:truncate-and-restore?validate_only=true' -d '{"mirror_topic_names":["orders"]}'`, restore,
+		}, nil},
 	} {
 		s.check(t)
 	}

@@ -19,6 +19,7 @@ func (w *world) verb(v link.Verb, o *operation) {
 	req := cmp.Or(o.AlterMirrors, &link.AlterMirrorsRequest{})
 	w.checkWithLink(o, func(current *validate.Current) validate.Problems { return validate.AlterMirrors(current, v, req) })
 	w.checkLagWasRead(v, o)
+	w.checkLossWasCounted(v, o)
 	w.checkRelease(v, o)
 
 	names := o.Names()
@@ -43,19 +44,37 @@ func irreversible(v link.Verb) bool {
 	return v == link.Promote || v == link.Failover || v == link.TruncateAndRestore
 }
 
-// checkLagWasRead reports the first verb that can't be undone, unless something before it may have checked the lag.
+// checkLagWasRead reports the first promotion or failover, unless something before it may have checked the lag.
 func (w *world) checkLagWasRead(v link.Verb, o *operation) {
 	if o.ValidateOnly {
 		w.lagChecked = true
 	}
-	if w.lagChecked || o.declared || !irreversible(v) {
+	if w.lagChecked || o.declared || v != link.Promote && v != link.Failover {
 		return
 	}
 
 	w.lagChecked = true
-	allShown := !o.guide && o.stretch == 0
-	w.addWeighed(evidence.StateUnless(allShown), "operation-without-a-look", o.Start, "", string(v)+" can't be undone, and no command before it checks the mirror lag",
+	w.addWithoutLook(o, string(v)+" can't be undone, and no command before it checks the mirror lag",
 		"Describe the mirror topic and compare its lag first, or run the verb with --dry-run or validate_only=true.")
+}
+
+// checkLossWasCounted reports the first restore, unless the dry run of a restore precedes it. No lag shows how many
+// records a restore deletes.
+func (w *world) checkLossWasCounted(v link.Verb, o *operation) {
+	if v != link.TruncateAndRestore || w.lossCounted || o.declared {
+		return
+	}
+
+	w.lossCounted, w.lagChecked = true, true
+	if !o.ValidateOnly {
+		w.addWithoutLook(o, string(v)+" can't be undone, and no dry run before it counts the records that it deletes",
+			"Run the verb with --dry-run or validate_only=true first, and read messages_truncated.")
+	}
+}
+
+func (w *world) addWithoutLook(o *operation, message, hint string) {
+	allShown := !o.guide && o.stretch == 0
+	w.addWeighed(evidence.StateUnless(allShown), "operation-without-a-look", o.Start, "", message, hint)
 }
 
 // checkRelease reports a verb that the release lacks, or with which it may lose data.

@@ -378,8 +378,8 @@ func (h *hclReader) mirrorTopic(b *hclsyntax.Block, links *moduleLinks, topics t
 	return list
 }
 
-// checkMirrorFields reports the fields of a mirror topic that the provider misses or rejects. Its own settings can replace
-// the address and the credentials, but only together.
+// checkMirrorFields reports the fields of a mirror topic that the provider misses or rejects. The provider does not use
+// its own address and API key for a mirror topic.
 func (h *hclReader) checkMirrorFields(d *draft, b *hclsyntax.Block, n *document.Node) {
 	d.checkSchema(n, n.At, contract.TerraformMirror(), "the resource")
 	d.checkBlocks(b.Body, contract.TerraformMirror())
@@ -387,10 +387,15 @@ func (h *hclReader) checkMirrorFields(d *draft, b *hclsyntax.Block, n *document.
 	h.checkDeclared(d, b)
 
 	cluster := n.Field("kafka_cluster")
-	if block := cluster.Value.First(); (block.Get("rest_endpoint") == nil) == (block.Get("credentials") == nil) {
+	block := cluster.Value.First()
+	hasAddress, hasLogin := block.Get("rest_endpoint") != nil, block.Get("credentials") != nil
+	if hasAddress && hasLogin {
 		return
 	}
-	if t := (&terraform{draft: d, provider: h.readProvider(n.At)}); t.provider.settings.Get("kafka_api_key") == nil {
+
+	// Guides shorten the block to its id. That is a mistake only if the file relies on the provider's key.
+	t := &terraform{draft: d, provider: h.readProvider(n.At)}
+	if hasAddress || hasLogin || t.provider.settings.Get("kafka_api_key") != nil {
 		t.missingFields(cluster, "rest_endpoint", "credentials")
 	}
 }

@@ -131,9 +131,7 @@ func (t *terraform) checkRequired(remote, local document.Field, outbound bool) {
 	if t.planned {
 		return
 	}
-	if t.provider.settings.Get("kafka_api_key") == nil { // otherwise the provider may know the cluster that it calls
-		t.missingFields(local, "rest_endpoint", "credentials")
-	}
+	t.missingFields(local, "rest_endpoint", "credentials") // the provider does not use its own kafka_api_key for a link
 	if other, own := clusterBlocks(t.mode); local.Value == nil && remote.Value != nil {
 		t.addFindingAt(codes.MissingField, t.n.At, "the resource has "+other+", but no "+own+", which the provider requires",
 			"Add "+own+" with the id, rest_endpoint and credentials of the cluster that gets the link.")
