@@ -170,9 +170,8 @@ func (d *drill) prepare() (flags string) {
 		d.control("step", "n", d.pick("1", "7"))
 		want(link.MirrorStopped)
 		if d.IntN(2) == 0 {
-			return "--goal writable"
+			return "--goal writable --unreachable"
 		}
-		d.mayFailOver = map[string]bool{"orders": true, "-events": true, "users": true}
 		return "--goal writable --unreachable='d*'"
 	case "failback":
 		want(link.MirrorActive)

@@ -219,7 +219,7 @@ func TestPlatform(t *testing.T) {
 	p.control("cut", "from", "east", "to", "west")
 	p.control("step")
 	p.must(list)
-	p.must("linkctl plan --goal writable --format commands now.txt > failover.sh")
+	p.must("linkctl plan --goal writable --unreachable --format commands now.txt > failover.sh")
 	if script := p.file("failover.sh"); !strings.Contains(script, "--failover --topics users ") {
 		t.Errorf("the link shows an outage, and the plan is\n%s", script)
 	}

@@ -80,14 +80,16 @@ func TestOutage(t *testing.T) {
 	}
 }
 
-// From the first probe on, the listings show the outage, and no flag is needed.
+// From the first probe on, the listings show the outage. The failover must still be asked for.
 func TestOutageShows(t *testing.T) {
 	p := outage(t)
 	p.control("step")
-	script := p.must(`(confluent kafka link list --cluster lkc-west -o json; confluent kafka mirror list --cluster lkc-west -o json) |
-		linkctl plan --goal writable --cluster lkc-west --format commands -`)
-	p.write("plan.sh", script)
-	p.must("sh plan.sh")
+	const plan = `(confluent kafka link list --cluster lkc-west -o json; confluent kafka mirror list --cluster lkc-west -o json) |
+		linkctl plan --goal writable --cluster lkc-west --format commands - > plan.sh`
+	p.says(plan+"; sh plan.sh", 1, "add --unreachable=dr", "add --no-failover")
+	p.is("lkc-west", "dr", "orders", link.MirrorActive, 10)
+
+	p.must(plan + " --unreachable && sh plan.sh")
 	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
 	p.calm()
 }
@@ -146,10 +148,11 @@ func TestFailbackNeedsConsent(t *testing.T) {
 	p.must(count)
 	p.sh(strings.Replace(failback, " --accept-loss", "", 1))
 	p.is("lkc-east", "", "users", "", 10)
-	if script := p.file("failback.sh"); strings.Contains(script, "truncate-and-restore orders") || !strings.Contains(script, "truncate-and-restore users ") {
-		t.Errorf("only users loses nothing, and the plan is\n%s", script)
+	if script := p.file("failback.sh"); strings.Contains(script, "mirror truncate-and-restore") {
+		t.Errorf("nobody has accepted a loss, not even that of 0 records, and the plan is\n%s", script)
 	}
 
+	p.must(strings.Replace(failback, "sh failback.sh", ":", 1))
 	p.produce("lkc-east", "users", 500)
 	if _, stderr, code := p.sh("sh failback.sh"); code == 0 || !strings.Contains(stderr, "users would lose 500 records, but only 0 were accepted") {
 		t.Errorf("exit code %d, %s", code, stderr)
@@ -186,13 +189,17 @@ func TestOutageEnds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := outage(t)
 			p.control("step", "n", c.minutes)
-			p.must("(" + c.list + "confluent kafka mirror list --cluster lkc-west -o json) | linkctl plan --goal writable --cluster lkc-west --format commands - > plan.sh")
+			p.must("(" + c.list + "confluent kafka mirror list --cluster lkc-west -o json) | linkctl plan --goal writable --unreachable --cluster lkc-west --format commands - > plan.sh")
 			p.control("heal", "from", "lkc-east", "to", "lkc-west")
 			p.control("settle")
 			if _, stderr, code := p.sh("sh plan.sh"); code == 0 || !strings.Contains(stderr, "List it again, and make a new plan") {
 				t.Errorf("exit code %d, %s", code, stderr)
 			}
 			p.is("lkc-west", "dr", "orders", link.MirrorActive, 14)
+
+			failover, _, _ := documented(t)
+			p.must(failover) // a new plan does what it is asked
+			p.is("lkc-west", "dr", "orders", link.MirrorStopped, 14)
 		})
 	}
 }
@@ -265,7 +272,7 @@ func TestHangingPromote(t *testing.T) {
 	p.control("cut", "from", "lkc-east", "to", "lkc-west")
 	p.control("step", "n", "10")
 	p.must(`(confluent kafka link list -o json; confluent kafka mirror list -o json) > now.json
-		linkctl plan --goal writable --cluster lkc-west --format commands now.json > plan.sh; sh plan.sh`)
+		linkctl plan --goal writable --unreachable --cluster lkc-west --format commands now.json > plan.sh; sh plan.sh`)
 	p.is("lkc-west", "dr", "orders", link.MirrorStopped, 10)
 	if script := p.file("plan.sh"); !strings.Contains(script, "It loses the records that were not copied") {
 		t.Errorf("the loss is not announced:\n%s", script)

@@ -36,9 +36,11 @@ With --to mirror, the output is a script that creates cluster mirrors, which are
 access. The other formats convert mirrors to links. Add --from mirror if FILE has the settings of a mirror, but none
 that only mirrors have.
 
-The exit code is 0 if the definitions were written, 1 if one could not be read completely or uses a file that was not
-read (then nothing is written) or, with --strict, if there is a note, and 2 for a usage error or a file that can't be
-read. A line with "remark:" is no note.
+Nothing is written if a definition or its config file can't be read completely, if a command may edit that file, or if
+the output would lack the definition's dry run. Only json and cli keep a dry run.
+
+The exit code is 0 if the definitions were written, 1 if nothing is written or, with --strict, if there is a note, and 2
+for a usage error or a file that can't be read. A line with "remark:" is no note.
 ` + convertReference
 
 func runConvert(e *env, fs *flag.FlagSet) action {
@@ -190,13 +192,28 @@ func (c *converter) complete(list []*lint.Definition) bool {
 	complete := true
 	for _, d := range list {
 		c.notes += c.dropped(d)
-		if !d.Legible() || c.refused(d) {
+		switch context := d.Item.Context(); {
+		case !d.Legible(), c.refused(d):
 			complete = false
-		} else if cause := d.Item.Context().ChangedBy; cause != "" {
-			c.note(d, d.Item.Start, clean(cause)+" may change the definition, which is written without that change")
+		case context.FileEditedBy != "":
+			c.note(d, d.Item.Start, "not written, because "+clean(context.FileEditedBy)+" may edit the config file; convert the finished file")
+			complete = false
+		case c.dropsDryRun(d):
+			c.note(d, d.Item.Start, "not written, because it is a dry run, and "+string(c.to)+" output would really create the link; remove the dry run, or select another definition with --item")
+			complete = false
+		case context.ChangedBy != "":
+			c.note(d, d.Item.Start, clean(context.ChangedBy)+" may change the definition, which is written without that change")
+		case context.GuessedFile != "":
+			c.note(d, d.Item.Start, "the configs are from "+clean(context.GuessedFile)+", which is a guess: the command may get another file")
 		}
 	}
 	return complete
+}
+
+// dropsDryRun reports whether a definition asks for a dry run that the output would lack. Only a link in JSON or in a
+// script has a place for one.
+func (c *converter) dropsDryRun(d *lint.Definition) bool {
+	return d.Item.ValidateOnly && c.to != reader.JSON && c.to != reader.CLI
 }
 
 // write returns the definitions in the wanted format, and notes the differences.

@@ -299,3 +299,54 @@ func TestConvertedLinkHasNoDrift(t *testing.T) {
 		}
 	}
 }
+
+func TestConvertWritesNothingIfACommandMayEditTheConfigFile(t *testing.T) {
+	const create = "confluent kafka link create dr --cluster lkc-west --source-cluster lkc-east --config link.config\n"
+	for command, mayEdit := range map[string]bool{
+		`Add-Content link.config "security.protocol=SSL"`:        true,
+		`"security.protocol=SSL" | Out-File -Append link.config`: true,
+		"perl -pi -e s/9092/9093/ link.config":                   true,
+		"sed -i s/9092/9093/ link.config":                        true,
+		"gawk -i inplace '{ print }' link.config":                true,
+		"awk -i inplace '{ print }' link.config":                 true,
+		"yq -i -p props -o props '.a = 1' link.config":           true,
+		"python3 add_tls.py --file=link.config":                  true,
+		"./add-tls.sh ./link.config":                             true,
+		"test -f link.config\ncat link.config":                   false,
+		"chmod 600 link.config\nlinkctl check link.config":       false,
+		"Test-Path link.config\nGet-Content link.config":         false,
+		"awk '{ print }' link.config\nsha256sum link.config":     false,
+		"./add-tls.sh other.config":                              false,
+	} {
+		script := command + "\n" + create
+		for file, text := range map[string]string{
+			"create.sh":  script,
+			"written.sh": "echo bootstrap.servers=east.example.com:9092 > link.config\n" + script,
+			"guide.md":   "```sh\n" + script + "```\n",
+		} {
+			repository(t, fileTexts{"link.config": "bootstrap.servers=east.example.com:9092\n", file: text})
+			code, out, notes := call("convert", "--to", "json", file)
+			if code != invalidIf(mayEdit) || (out == "") != mayEdit || strings.Contains(notes, "not written") != mayEdit {
+				t.Errorf("%s in %s: exit code %d, want %d\n%s%s", command, file, code, invalidIf(mayEdit), out, notes)
+			}
+		}
+	}
+}
+
+func TestConvertDropsNoDryRun(t *testing.T) {
+	const body = `{"source_cluster_id":"lkc-east","configs":[{"name":"bootstrap.servers","value":"east.example.com:9092"}]}`
+	repository(t, fileTexts{
+		"confluent.sh": "confluent kafka link create dr --source-cluster lkc-east --source-bootstrap-server east.example.com:9092 --dry-run",
+		"kafka.sh":     "kafka-cluster-links --bootstrap-server west:9092 --create --link dr --config bootstrap.servers=east:9092 --validate-only",
+		"curl.sh":      "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only=true' -d '" + body + "'",
+		"request.json": `{"link_name":"dr","query":{"validate_only":true},"request":` + body + `}`,
+	})
+	for _, file := range []string{"confluent.sh", "kafka.sh", "curl.sh", "request.json"} {
+		for to, kept := range map[string]string{"cli": "--dry-run", "json": "validate_only", "terraform": "", "cfk": "", "properties": "", "mirror": ""} {
+			code, out, notes := call("convert", "--to", to, file)
+			if code != invalidIf(kept == "") || !strings.Contains(out, kept) || kept == "" && (out != "" || !strings.Contains(notes, "it is a dry run")) {
+				t.Errorf("%s to %s: exit code %d\n%s%s", file, to, code, out, notes)
+			}
+		}
+	}
+}

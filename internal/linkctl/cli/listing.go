@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // smallestListingLimit is the limit for YAML. A larger file that is skipped may be a listing, so a message names it.
@@ -18,7 +20,7 @@ const smallestListingLimit = 4 << 20
 
 // listings reads files that describe one cluster. In a directory, it skips files that are no listings.
 func (e *env) listings(names []string) (*listing.Listing, error) {
-	all, remote := &listing.Listing{}, map[string]string{}
+	all, halves := &listing.Listing{}, map[string]listedHalf{}
 	var fileOf []string // of each config
 	for _, name := range names {
 		found := []files.File{{Name: name}}
@@ -34,7 +36,7 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", f.Name, err)
 			}
-			if err := addListing(all, remote, f.Name, data); err == nil {
+			if err := addListing(all, halves, f.Name, data); err == nil {
 				read++
 				for len(fileOf) < len(all.Configs) {
 					fileOf = append(fileOf, f.Name)
@@ -51,7 +53,7 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 	}
 	for i := range all.Configs { // the confluent command does not name the link of its configs, but their file may
 		name := strings.TrimSuffix(filepath.Base(fileOf[i]), filepath.Ext(fileOf[i]))
-		if _, listed := remote[name]; listed && all.Configs[i].LinkName == "" {
+		if _, listed := halves[name]; listed && all.Configs[i].LinkName == "" {
 			all.Configs[i].LinkName = name
 		}
 	}
@@ -60,9 +62,12 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 
 var errOtherCluster = errors.New("the listings are of two clusters; name only the files of one")
 
-// addListing adds a file to a listing. Remote has the other cluster of each link so far: if it differs, the file lists
-// the other half of that link.
-func addListing(all *listing.Listing, remote map[string]string, file string, data []byte) error {
+// listedHalf has the ids that the listings so far have for the name of a link. Each may be empty.
+type listedHalf struct{ id, otherCluster string }
+
+// addListing adds a file to a listing. It rejects a file that has the name of a link with other ids than in halves: that
+// is the other half of the link, or a link of another cluster.
+func addListing(all *listing.Listing, halves map[string]listedHalf, file string, data []byte) error {
 	before := *all
 	if err := all.Add(data); err != nil {
 		var one listing.Listing
@@ -76,12 +81,27 @@ func addListing(all *listing.Listing, remote map[string]string, file string, dat
 	}
 	for i := len(before.Links); i < len(all.Links); i++ {
 		d := &all.Links[i]
-		other := cmp.Or(d.RemoteClusterID, d.SourceClusterID, d.DestinationClusterID)
-		if known := remote[d.LinkName]; d.LinkName != "" && known != "" && other != "" && known != other {
-			*all = before
-			return fmt.Errorf("%w: here link %s leads to %s, and in another to %s", errOtherCluster, d.LinkName, other, known)
+		known, other, id := halves[d.LinkName], cmp.Or(d.RemoteClusterID, d.SourceClusterID, d.DestinationClusterID), linkIDOf(d)
+		differs := func(a, b string) bool { return d.LinkName != "" && a != "" && b != "" && a != b }
+		switch {
+		case differs(other, known.otherCluster):
+			return fmt.Errorf("%w: here link %s leads to %s, and in another to %s", errOtherCluster, d.LinkName, other, known.otherCluster)
+		case differs(id, known.id):
+			return fmt.Errorf("%w: link %s is listed with the ids %s and %s; if it was created again, remove the older listing", errOtherCluster, d.LinkName, known.id, id)
 		}
-		remote[d.LinkName] = cmp.Or(other, remote[d.LinkName])
+		halves[d.LinkName] = listedHalf{cmp.Or(id, known.id), cmp.Or(other, known.otherCluster)}
 	}
 	return nil
+}
+
+// linkIDOf returns the id of a listed link as Kafka spells it, or "" if it has none. Older tools print a UUID instead.
+func linkIDOf(d *link.LinkData) string {
+	spelled := cmp.Or(d.ClusterLinkID, d.LinkID)
+	if uuid, err := hex.DecodeString(strings.ReplaceAll(spelled, "-", "")); err == nil && len(uuid) == len(link.ID{}) {
+		spelled = link.ID(uuid).String()
+	}
+	if _, err := link.ParseID(spelled); err != nil {
+		return ""
+	}
+	return spelled
 }

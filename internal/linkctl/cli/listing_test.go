@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -68,7 +69,7 @@ func TestHintIsCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, stdout, _ := call("doctor", file)
-	if want := "linkctl plan --link ferry --goal writable --format commands '" + strings.ReplaceAll(file, "'", `'\''`) + "'\n"; !strings.Contains(stdout, want) {
+	if want := "linkctl plan --link ferry --goal writable --unreachable --format commands '" + strings.ReplaceAll(file, "'", `'\''`) + "'\n"; !strings.Contains(stdout, want) {
 		t.Errorf("%s\nwant %s", stdout, want)
 	}
 }
@@ -86,5 +87,115 @@ func TestTheLaterDescriptionOfATopicIsUsed(t *testing.T) {
 	}
 	if _, out, notes := callWith(describe("ACTIVE")+describe("STOPPED"), "plan", "--goal", "writable", "-"); !strings.Contains(out+notes, "nothing to do") {
 		t.Errorf("want no step for a topic that is STOPPED:\n%s%s", out, notes)
+	}
+}
+
+func TestOneNameWithTwoIDsIsTwoLinks(t *testing.T) {
+	const id, asUUID, other, otherUUID = "eEBkTffYSESld6EO898x3w", "7840644d-f7d8-4844-a577-a10ef3df31df", "Zq7xW2mPSESld6EO898x3w", "66aef15b-698f-4844-a577-a10ef3df31df"
+	half := func(id, state string) string {
+		return `[{"link_name":"dr","link_id":"` + id + `","remote_cluster":"lkc-east","state":"` + state + `"}]`
+	}
+	for name, c := range map[string]struct {
+		files fileTexts
+		code  int
+	}{
+		"two files":            {fileTexts{"a": half(id, "UNAVAILABLE"), "b": half(other, "ACTIVE")}, exitUsage},
+		"one file":             {fileTexts{"a": half(id, "UNAVAILABLE") + half(other, "ACTIVE"), "b": "[]"}, exitUsage},
+		"no id between them":   {fileTexts{"a": half(id, "UNAVAILABLE") + half("", "ACTIVE"), "b": half(other, "ACTIVE")}, exitUsage},
+		"two UUIDs":            {fileTexts{"a": half(asUUID, "UNAVAILABLE"), "b": half(otherUUID, "ACTIVE")}, exitUsage},
+		"an id and other UUID": {fileTexts{"a": half(id, "UNAVAILABLE"), "b": half(otherUUID, "ACTIVE")}, exitUsage},
+		"one id":               {fileTexts{"a": half(id, "UNAVAILABLE"), "b": half(id, "ACTIVE")}, exitOK},
+		"one id in two ways":   {fileTexts{"a": half(id, "UNAVAILABLE"), "b": half(asUUID, "ACTIVE")}, exitOK},
+	} {
+		t.Run(name, func(t *testing.T) {
+			repository(t, c.files)
+			if code, out, errs := call("doctor", "a", "b"); code != c.code || strings.Contains(errs, "link dr is listed with the ids") != (code == exitUsage) {
+				t.Errorf("exit code %d, want %d:\n%s%s", code, c.code, out, errs)
+			}
+		})
+	}
+}
+
+func TestEachFormOfAnErrorFailsThePlan(t *testing.T) {
+	for answer, want := range map[string]string{
+		`{"error_code":50003}`:                "with the error 50003 [",
+		`{"error_code":50003,"message":null}`: "with the error 50003 [",
+		`{"id":"5f","status":"500","code":"internal","title":"Internal","detail":"It broke."}`: "with the error 500: It broke.",
+		`{"status":"403","title":"Forbidden"}`:                                                 "with the error 403: Forbidden [request-not-authorized]",
+		`{"detail":"It broke."}`:                                                               "a command failed: It broke.",
+		`{"errors":[{"status":"429","detail":"Slow down."}]}`:                                  "with the error 429: Slow down.",
+		"status: \"500\"\ntitle: Internal\ndetail: It broke.\n":                                "with the error 500: It broke.",
+		`{"status":"UP","detail":"All is well."}`:                                              "",
+		`{"id":"lkc-west","status":"200"}`:                                                     "",
+		`{"errors":[]}`:                                                                        "",
+	} {
+		listing := listedWest("dr", "ACTIVE", "", "ACTIVE") + answer
+		if code, _, notes := callWith(listing, "plan", "--goal", "writable", "-"); code != invalidIf(want != "") || !strings.Contains(notes, want) {
+			t.Errorf("%s: exit code %d, want %q in\n%s", answer, code, want, notes)
+		}
+	}
+}
+
+func TestNextPageGetsAWarningAndStopsNoFailover(t *testing.T) {
+	const address = "https://x.example.com/kafka/v3/clusters/lkc-west/links/dr/mirrors"
+	page := func(self, next string) string {
+		if next = `"` + address + next + `"`; next == `"`+address+`"` {
+			next = "null"
+		}
+		return `{"kind":"KafkaMirrorDataList","metadata":{"self":"` + address + self + `","next":` + next +
+			`},"data":[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE"}]}`
+	}
+	for name, c := range map[string]struct {
+		listing string
+		warns   bool
+	}{
+		"a whole list":           {page("", ""), false},
+		"a first page":           {page("", "?page=2"), true},
+		"in an array":            {"[" + page("", "?page=2") + "]", true},
+		"both pages":             {page("", "?page=2") + page("?page=2", ""), false},
+		"pages with one address": {page("", "?page=2") + page("", ""), false},
+		"a page is missing":      {page("", "?page=2") + page("?page=3", ""), true},
+	} {
+		code, script, notes := callWith(c.listing, "plan", "--goal", "writable", "--unreachable=dr", "--format", "commands", "-")
+		if code != exitOK || !strings.Contains(script, "mirror failover orders") || !strings.Contains(script, " left_out=0 ") {
+			t.Errorf("%s: exit code %d, want a failover:\n%s%.900s", name, code, notes, script)
+		}
+		_, found, _ := callWith(c.listing, "doctor", "-")
+		for _, said := range []string{notes, script, found} {
+			if strings.Contains(said, "a list has a next page") != c.warns {
+				t.Errorf("%s: want a warning: %t\n%.900s", name, c.warns, said)
+			}
+		}
+	}
+}
+
+func TestLargeLagsStayExact(t *testing.T) {
+	for _, c := range []struct{ lag, partitions, want string }{
+		{"9007199254740993", "1", "9007199254740993"},
+		{"9223372036854775807", "1", "9223372036854775807"},
+		{"9223372036854775807", "6", "9223372036854775807"},
+		{"1e3", "2", "2000"},
+	} {
+		listing := `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","num_partition":` + c.partitions + `,"max_per_partition_mirror_lag":` + c.lag + `}]`
+		if _, out, _ := callWith(listing, "plan", "--goal", "writable", "--unreachable", "-"); !strings.Contains(out, "up to "+c.want+" when") {
+			t.Errorf("%s partitions with the lag %s: %s", c.partitions, c.lag, out)
+		}
+	}
+}
+
+// Azure Event Hubs has a group of that name.
+func TestDefaultGroupIsNoVariable(t *testing.T) {
+	const all = `{"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}`
+	listed := fmt.Sprintf(`[{"config_name":"consumer.offset.group.filters","config_value":%q,"source":"DYNAMIC_CLUSTER_LINK_CONFIG"}]`, all+"]}")
+	for group, isName := range map[string]bool{"$Default": true, "$DEFAULT": false, "$Defaults": false, "${Default}": false} {
+		filter := all + `,{"name":"` + group + `","patternType":"LITERAL","filterType":"EXCLUDE"}]}`
+		repository(t, fileTexts{"now.json": listedWest("dr", "ACTIVE", "", "ACTIVE") + listed, "dr.properties": "consumer.offset.group.filters=" + filter})
+		_, script, notes := call("plan", "--to", "dr.properties", "--cluster", "lkc-west", "--format", "commands", "now.json")
+		if strings.Contains(script, `"`+group+`"`) != isName || strings.Contains(notes, "has an expression") == isName {
+			t.Errorf("%s is a name: %t, but the plan is\n%s%.1500s", group, isName, notes, script)
+		}
+		if _, _, notes := call("convert", "--to", "cli", "dr.properties"); strings.Contains(notes, "looks like it has a variable") == isName {
+			t.Errorf("%s is a name: %t, but convert says %q", group, isName, notes)
+		}
 	}
 }

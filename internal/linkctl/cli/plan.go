@@ -12,14 +12,14 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/doctor"
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 const planHelp = `A LISTING is a file with the links and mirror topics of a cluster, as for doctor. --goal leads every
 listed mirror topic to GOAL, and --to makes the cluster match the definitions in FILE. FROM GOAL shows the steps for one
-topic with the status FROM. No plan for a listing truncates a topic without your consent.
+topic with the status FROM. A plan for a listing truncates a topic only with --accept-loss. It fails a topic over
+only with --unreachable, for a definition with the status FAILED_OVER, or if the topic is FAILED.
 
 --format commands prints a shell script. This one makes the topics writable in an outage:
 
@@ -32,9 +32,9 @@ GOAL is writable (producers may write to the local topic), mirror (the local top
 ACTIVE mirror), source (the local topic is writable, and the peer is an ACTIVE mirror of
 it), gone, or a status for the local topic, such as STOPPED.
 
-The exit code is 0 if the plan has no error. It is 1 if no steps lead to the goal, a count is missing, or a definition is
-invalid or was only partly read, and 2 for a usage error or a file that can't be read. A script exits with 0 only if all
-that was selected has reached the goal, or was counted.
+The exit code is 0 if the plan has no error. It is 1 if no steps lead to the goal, a count or your consent is missing, or a
+definition is invalid or was only partly read, and 2 for a usage error or a file that can't be read. A script exits with
+0 only if all that was selected has reached the goal, or was counted.
 
 Failbacks, the forms of FROM, and every check that a script makes:
   ` + homepage + `/blob/main/link/cmd/linkctl/PLAN.md
@@ -51,7 +51,7 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 	fs.Func("link", "plan only for mirror topics of the link `NAME`, which may be a pattern; may be repeated", appendTo(&o.Links))
 	fs.Func("topic", "plan only for the mirror topic `NAME`, which may be a pattern; may be repeated", appendTo(&o.Topics))
 	fs.StringVar(&other, "other", "", "read listings of the other cluster from `FILE`")
-	fs.BoolVar(&o.AcceptLoss, "accept-loss", false, "delete the records that a dry run counted on the other cluster")
+	fs.BoolVar(&o.AcceptLoss, "accept-loss", false, "truncate topics of the other cluster, by at most the records that a dry run counted")
 	fs.BoolVar(&o.Count, "count", false, "only count the records that the way to the goal deletes on the other cluster")
 	fs.Func("max-lag", fmt.Sprint("reverse a topic only if no partition lags by more than `N` records, or at once if N is any; default: ", doctor.DefaultMaxLag), func(s string) error {
 		n, err := strconv.ParseInt(s, 10, 64)
@@ -71,7 +71,7 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 		case listed && len(args) == 0:
 			return e.misuse("name a file with a listing of the cluster, or - for standard input")
 		case listed:
-			o.Conditions = conditions()
+			o.Conditions, o.ForScript = conditions(), *format == formatCommands
 			if other != "" {
 				there, err := e.listings([]string{other})
 				if err != nil {
@@ -83,8 +83,7 @@ func runPlan(e *env, fs *flag.FlagSet) action {
 			if err != nil {
 				return e.fail(err)
 			}
-			// A rejected request is a listing without links.
-			w.findings = append(doctor.Examine(&listing.Listing{Errors: w.from.Errors}), w.findings...)
+			w.findings = append(doctor.Gaps(w.from, o.Other), w.findings...)
 			return e.reportWay(*format, w, *all, o)
 		case len(args) != 2:
 			return e.misuse("name a status and a goal, such as: linkctl plan STOPPED mirror")
@@ -120,7 +119,7 @@ func conditionFlags(fs *flag.FlagSet, unreachable *[]string) func() fsm.Conditio
 	noFailover := fs.Bool("no-failover", false, "never fail over: wait until the link works, and promote")
 	noDeletion := fs.Bool("no-deletion", false, "never delete a topic")
 	cut := false
-	fs.BoolFunc("unreachable", "the other cluster can't be reached; --unreachable=LINK names a single link", func(s string) (err error) {
+	fs.BoolFunc("unreachable", "the other cluster can't be reached, so fail over; --unreachable=LINK names a single link", func(s string) (err error) {
 		if cut, err = strconv.ParseBool(s); err != nil {
 			*unreachable = append(*unreachable, s)
 		}

@@ -153,7 +153,7 @@ func TestValueAfterAnUnreadFileHasItsSteps(t *testing.T) {
 	}
 }
 
-func TestPlanWarnsOfAGuessedFile(t *testing.T) {
+func TestPlanMakesNoStepFromAGuessedFile(t *testing.T) {
 	for script, isGuess := range map[string]bool{
 		`CREATE --config "$DIR/link.config"`:                                   true,
 		"cd \"envs/$ENV\"\nCREATE FILE":                                        true,
@@ -168,8 +168,12 @@ func TestPlanWarnsOfAGuessedFile(t *testing.T) {
 		t.Run(script, func(t *testing.T) {
 			liveLink(t, map[string]string{"link.sh": parts.Replace(script), "dev/link.config": aclLines})
 			code, out, notes := planOf("link.sh")
-			if code != exitOK || !strings.Contains(out, "set acl.") || strings.Contains(notes, "dev/link.config, which is a guess") != isGuess {
-				t.Errorf("plan exits with %d, want 0, a step, and a warning: %t\n%s%s", code, isGuess, out, notes)
+			const guess = "dev/link.config, which is a guess"
+			if code != invalidIf(isGuess) || strings.Contains(out, "set acl.") == isGuess || strings.Contains(notes, guess) != isGuess {
+				t.Errorf("plan exits with %d; want an error in place of the step: %t\n%s%s", code, isGuess, out, notes)
+			}
+			if _, _, notes := call("convert", "--to", "json", "link.sh"); strings.Contains(notes, guess) != isGuess {
+				t.Errorf("convert says %q; want a note about a guess: %t", notes, isGuess)
 			}
 		})
 	}

@@ -6,7 +6,10 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
+	"unicode/utf8"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -35,6 +38,11 @@ type listedTopics struct {
 
 const maxStamps = 5
 
+// stampOf returns NAME/STATUS/TIME, by which a script recognizes that a topic has not changed since the listing.
+func stampOf(topic string, status link.MirrorStatus, since int64) string {
+	return fmt.Sprintf("%s/%s/%d", topic, status, since)
+}
+
 // topicsOfLink returns the selected mirror topics of a link.
 func (p *planner) topicsOfLink(linkName string) *listedTopics {
 	if p.recognizable == nil {
@@ -57,7 +65,7 @@ func (p *planner) selectedTopics() map[string]*listedTopics {
 		byLink[d.LinkName] = t
 		t.names = append(t.names, d.MirrorTopicName)
 		if d.StateTimeMS > 0 && len(t.stamps) < maxStamps && !p.platform {
-			t.stamps = append(t.stamps, fmt.Sprintf("%s/%s/%d", d.MirrorTopicName, d.MirrorStatus, d.StateTimeMS))
+			t.stamps = append(t.stamps, stampOf(d.MirrorTopicName, d.MirrorStatus, d.StateTimeMS))
 		}
 	}
 
@@ -184,6 +192,36 @@ func (p *planner) dropDoubtedLinks() {
 			p.add(codeWhichCluster, validate.SeverityWarning, "", "", text, cureCluster)
 		}
 	}
+}
+
+const cureUnscriptable = "Plan with --format json instead, and run the command of each step yourself."
+
+// dropUnscriptableLinks removes the steps of the links whose names a script would misread, and reports these.
+func (p *planner) dropUnscriptableLinks() {
+	dropped := map[string]bool{}
+	for i := range p.steps {
+		s := &p.steps[i]
+		if at := strings.IndexAny(s.Link, s.misreadCharacters()); at >= 0 && !dropped[s.Link] {
+			dropped[s.Link] = true
+			character, _ := utf8.DecodeRuneInString(s.Link[at:])
+			p.add(codeUnscriptable, validate.SeverityError, s.Link, "", fmt.Sprintf("the link has no steps: a script can't read its name, which contains %q", character), cureUnscriptable)
+		}
+	}
+
+	isDropped := func(s Step) bool { return dropped[s.Link] }
+	p.steps, p.checks = slices.DeleteFunc(p.steps, isDropped), slices.DeleteFunc(p.checks, isDropped)
+}
+
+// misreadCharacters returns the characters that a script can't find in the name of the step's link. Kafka's tools print
+// a name without escapes, and a wait for a link splits its name into words.
+func (s *Step) misreadCharacters() string {
+	switch {
+	case s.at.platform:
+		return ` ',\`
+	case s.kind == awaitLink, s.Event == fsm.EventResumeLink:
+		return " \u2028\u2029"
+	}
+	return "\u2028\u2029"
 }
 
 // addLinkChecks gives each step the checks of its clusters.

@@ -55,11 +55,11 @@ func (p *planner) recordsAtRisk(m *mirror) (n int64, counted bool) {
 	return *a.MessagesTruncated, true
 }
 
-// mayTruncate reports whether the topic of the other cluster may be truncated: a dry run showed that
-// this deletes no records, or the user accepts the loss.
+// mayTruncate reports whether the topic of the other cluster may be truncated: a dry run has counted the loss, and the
+// user accepts it. A count of 0 is no exception, because the confluent command prints 0 for a missing count.
 func (p *planner) mayTruncate(m *mirror) bool {
-	n, counted := p.recordsAtRisk(m)
-	return counted && (n == 0 || p.options.AcceptLoss)
+	_, counted := p.recordsAtRisk(m)
+	return counted && p.options.AcceptLoss
 }
 
 // checkLoss reports whether the topic of the other cluster may become a mirror of the local one. If not, it adds
@@ -76,6 +76,9 @@ func (p *planner) checkLoss(m *mirror) bool {
 
 	const needs = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
 	switch lost, counted := p.recordsAtRisk(m); {
+	case counted && lost == 0:
+		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, needs+`; the dry run shows 0 records, which may mean "not counted"`,
+			"Compare the end offsets of the topic there with those that were copied. Then plan again with --accept-loss.")
 	case counted:
 		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, fmt.Sprintf("%s, which deletes %s there", needs, recordCount(lost)),
 			"Save them first if they are needed: the dry run with --include-partitions shows their offsets. Then plan again with --accept-loss.")

@@ -102,7 +102,7 @@ func TestLossOffersTheFailover(t *testing.T) {
 func TestFailoverNamesDamageFirstAndLast(t *testing.T) {
 	refused := strings.Replace(activeLink, `"state"`, `"error":"AUTHENTICATION_ERROR","state"`, 1)
 	l := listed(t, refused, row("orders", "FAILED"), withReason("prices", "ACTIVE", lost), row("users", "ACTIVE"))
-	header, rest, _ := strings.Cut(doctor.PlanScript(l, nil, fsm.GoalWritable, nil), "\n(set ")
+	header, rest, _ := strings.Cut(doctor.PlanScript(l, nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"dr"}}), "\n(set ")
 	_, closing, _ := strings.Cut(rest, "\nremarks() {\n")
 	for _, want := range []string{
 		"topic orders: FAILED before the failover, so the logs may differ",

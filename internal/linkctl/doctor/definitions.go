@@ -351,6 +351,12 @@ func (p *planner) planDefinitions(all *definitions) {
 		case item.Context().ChangedBy != "":
 			blocked[item.Name] = !exists
 			p.reportChanged(item.Name, "", "the link", item.Context().ChangedBy)
+		case item.Context().GuessedFile != "" && !p.partlyRead[item.Name]:
+			p.partlyRead[item.Name] = true
+			blocked[item.Name] = !exists
+			p.add(codeUnresolved, validate.SeverityError, item.Name, "",
+				"the link is neither created nor changed: its configs would be from "+item.Context().GuessedFile+", which is a guess; the command may get another file",
+				`Give the path in the script as "$(dirname "$0")/PATH", or pass the file itself. `+p.cureNameLink())
 		case exists && p.partlyRead[item.Name]:
 			p.add(codeUnresolved, validate.SeverityError, item.Name, "", "no config is compared or set: a part of the definition was not read, and may override the rest", cureFor(item, cureUnread))
 		case !p.partlyRead[item.Name] && p.mayBeOverridden(item, all.updates):
@@ -366,11 +372,6 @@ func (p *planner) planDefinitions(all *definitions) {
 		}
 		if patch := item.Context().TopicsChangedBy; patch != "" && len(item.MirrorTopics) == 0 {
 			p.reportChanged(item.Name, "", "a mirror topic of the link", patch)
-		}
-		if file := item.Context().GuessedFile; file != "" && !p.partlyRead[item.Name] {
-			p.add(codeUnresolved, validate.SeverityWarning, item.Name, "", "the wanted configs are from "+file+", which is a guess: the command may get another file",
-				`Check that it is the right file. To be certain, give its path in the script as `+
-					`"$(dirname "$0")/PATH", or pass the file itself. `+p.cureNameLink())
 		}
 	}
 	p.planMirrors(d.mirrors, prefixes, blocked)

@@ -53,16 +53,39 @@ func Examine(l *listing.Listing) []Finding {
 		x.answer(&l.Altered[i])
 	}
 	for i := range l.Errors {
-		b := &l.Errors[i]
-		text := fmt.Sprintf("the API rejected a request with the error %d", b.ErrorCode)
-		if b.ErrorCode == 0 {
-			text = "a command failed"
-		}
-		message := cmp.Or(b.Message, b.Detail, b.Title)
-		code, cure := rejection(b.ErrorCode, message)
-		x.add(code, validate.SeverityError, "", "", text+": "+x.quote(message), cure)
+		x.rejected(&l.Errors[i])
+	}
+	if l.LacksPage() {
+		x.add(codeNextPage, validate.SeverityWarning, "", "", "a list has a next page, which no listing contains, so links or mirror topics may be missing", cureNextPage)
 	}
 	return x.findings
+}
+
+const cureNextPage = "Request the address in metadata.next, and add the answer to the listings."
+
+// Gaps returns the findings of [Examine] that say why the listings of a plan may lack something: the rejected requests
+// of the listed cluster, and missing pages. Other is the listing of the other cluster, or nil.
+func Gaps(l, other *listing.Listing) []Finding {
+	gaps := &listing.Listing{Errors: l.Errors, Pages: l.Pages}
+	if other != nil && other.LacksPage() {
+		gaps.Pages = other.Pages
+	}
+	return Examine(gaps)
+}
+
+// rejected reports the error of a request or a command.
+func (x *examiner) rejected(b *link.ErrorBody) {
+	text, status := "a command failed", b.ErrorCode
+	if status == 0 {
+		status, _ = strconv.Atoi(b.Status) // it stays 0 if there is none
+	}
+	if status != 0 {
+		text = fmt.Sprintf("the API rejected a request with the error %d", status)
+	}
+
+	message := cmp.Or(b.Message, b.Detail, b.Title, b.Code)
+	code, cure := rejection(status, message)
+	x.add(code, validate.SeverityError, "", "", text+x.because(message), cure)
 }
 
 type examiner struct {
@@ -87,7 +110,7 @@ func (x *examiner) planCommand(linkName string) string {
 	if x.l.LocalCluster != "" {
 		command += flag("--cluster", x.l.LocalCluster)
 	}
-	return command + " --goal writable --format commands FILE"
+	return command + " --goal writable --unreachable --format commands FILE"
 }
 
 // ownMistakes are the errors that the link's own configs cause. Their hint offers no failover: the other cluster is

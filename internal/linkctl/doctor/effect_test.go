@@ -32,14 +32,14 @@ func TestFirstLinesSayWhatClientsMustDo(t *testing.T) {
 		want    []string
 		never   string
 	}{
-		"a restore": {"STOPPED", fsm.GoalSource, doctor.Options{}, []string{"consumers on lkc-east", "go on using lkc-west", "on lkc-east take over the retention"}, "REVERSAL"},
+		"a restore": {"STOPPED", fsm.GoalSource, doctor.Options{AcceptLoss: true}, []string{`0 when they were counted, which may mean "not counted"`, "consumers on lkc-east", "go on using lkc-west", "on lkc-east take over the retention"}, "REVERSAL"},
 		"a reversal": {
 			"STOPPED", fsm.GoalMirror,
 			doctor.Options{Other: restored},
 			[]string{"stop the producers and consumers", "Nobody can write", "clients to lkc-east", "on lkc-west become read-only, and take over the retention", "link on lkc-east syncs their offsets"},
 			"two stages",
 		},
-		"both":          {"STOPPED", fsm.GoalMirror, doctor.Options{}, []string{"MAY WAIT LONG", "--goal source", "--goal mirror", "RESTORE", "REVERSAL"}, "listed cluster"},
+		"both":          {"STOPPED", fsm.GoalMirror, doctor.Options{AcceptLoss: true}, []string{"MAY WAIT LONG", "--goal source", "--goal mirror", "RESTORE", "REVERSAL"}, "listed cluster"},
 		"a switch-over": {"ACTIVE", fsm.GoalSource, doctor.Options{MaxLag: new(int64(1))}, []string{"at most 1 record ", "clients to lkc-west", "on lkc-east become"}, "RESTORE"},
 		"any lag":       {"ACTIVE", fsm.GoalSource, doctor.Options{AnyLag: true}, []string{"at any lag", "until the backlog is copied"}, "at most"},
 		"a count":       {"STOPPED", fsm.GoalMirror, doctor.Options{Count: true}, []string{"only counts"}, "consumers"},
@@ -58,7 +58,7 @@ func TestFirstLinesSayWhatClientsMustDo(t *testing.T) {
 
 func TestStoredReversalKeepsItsBound(t *testing.T) {
 	for want, bound := range map[string]*int64{"10000": nil, "0": new(int64)} {
-		steps, _ := doctor.Plan(ordersOnWest(t, "STOPPED"), nil, fsm.GoalMirror, &doctor.Options{MaxLag: bound})
+		steps, _ := doctor.Plan(ordersOnWest(t, "STOPPED"), nil, fsm.GoalMirror, &doctor.Options{MaxLag: bound, AcceptLoss: true})
 		data, err := json.Marshal(steps)
 		var stored []doctor.Step
 		if err := errors.Join(err, json.Unmarshal(data, &stored)); err != nil {

@@ -28,7 +28,7 @@ func Example() {
 		fmt.Println(finding.Severity, finding.Code)
 	}
 
-	steps, _ := doctor.Plan(&listed, nil, fsm.GoalWritable, nil)
+	steps, _ := doctor.Plan(&listed, nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"dr"}})
 	for _, step := range steps {
 		fmt.Println(step.Topic, step.Event, step.To, step.Irreversible)
 	}

@@ -72,6 +72,7 @@ const (
 	codeMirrorLags      link.Code = "mirror-lags"
 	codeLagUnknown      link.Code = "mirror-lag-unknown"
 	codeKafkaMirror     link.Code = "listed-kafka-mirror"
+	codeNextPage        link.Code = "listed-first-page"
 	codeRejected        link.Code = "request-was-rejected"
 	codeNotAuthorized   link.Code = "request-not-authorized"
 	codeLinkExists      link.Code = "request-for-existing-link"
@@ -85,6 +86,8 @@ const (
 	codeLinkWithoutID   link.Code = "plan-lacks-link-id"
 	codeNoWay           link.Code = "plan-has-no-way"
 	codeLosesRecords    link.Code = "plan-loses-records"
+	codeFailoverUnasked link.Code = "plan-failover-not-asked"
+	codeUnscriptable    link.Code = "plan-name-breaks-script"
 	codeDamaged         link.Code = "plan-has-damaged-topic"
 	codeSourceAnswers   link.Code = "plan-source-answers"
 	codeCountsFirst     link.Code = "plan-counts-first"
@@ -117,6 +120,7 @@ var findingCodes = []Code{
 	{string(codeMirrorLags), ofFinding, "a mirror topic has not copied all records", "Wait, or stop the producers of the source topic.", ownRule},
 	{string(codeLagUnknown), ofFinding, "nothing was fetched for a partition, so its lag is unknown", "List it again in a minute.", ownRule},
 	{string(codeKafkaMirror), ofFinding, "a remark about a cluster mirror of Apache Kafka", "Read the text of the finding.", ownRule},
+	{string(codeNextPage), ofFinding, "a list has a next page, which no listing contains", cureNextPage, "OAS 20239-20280"},
 	{string(codeRejected), ofFinding, "the API rejected a request, or a command failed", "Correct the cause that the message names.", ownRule},
 	{string(codeNotAuthorized), ofFinding, `a request was rejected with "Not authorized" or "Cluster authorization failed"`, cureNotAuthorized, "TF issue #287; DOC-CL"},
 	{string(codeLinkExists), ofFinding, `a new link was rejected with "link already exists"`, cureLinkExists, "OAS 19753"},
@@ -126,6 +130,8 @@ var findingCodes = []Code{
 	{string(codeLinkWithoutID), ofFinding, "no listing has the id of a link, so a script recognizes the cluster only by its topics", "Add the list of links to the listings.", ownRule},
 	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
 	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
+	{string(codeFailoverUnasked), ofFinding, "only a failover makes a topic writable now, and nobody has asked for one", "To fail over, add --unreachable=LINK. To wait for the link and promote, add --no-failover.", ownRule},
+	{string(codeUnscriptable), ofFinding, "a script could not find the name of a link in the output of its tool", cureUnscriptable, ownRule},
 	{string(codeDamaged), ofFinding, "a plan makes a topic writable that has FAILED or has missed records", "Note the topic: afterwards no listing may show that.", ownRule},
 	{string(codeSourceAnswers), ofFinding, "a plan fails over although the other cluster answers, and only rejects the link's credentials", cureSourceAnswers, ownRule},
 	{string(codeCountsFirst), ofFinding, "a plan that counts records has no steps that change anything", "Plan again with the output of the count.", ownRule},

@@ -22,7 +22,7 @@ func PlanScript(l *listing.Listing, wanted []*reader.File, goal fsm.Goal, o *Opt
 	p := newPlanner(l, o)
 	p.plan(wanted, goal)
 
-	s := newSummary(groups(p.steps), append(Examine(&listing.Listing{Errors: l.Errors}), p.findings...))
+	s := newSummary(groups(p.steps), append(Gaps(l, p.options.Other), p.findings...))
 	s.isForCount = p.options.Count
 	if !p.onlyCounts {
 		doubted, _ := p.doubtedLinks()

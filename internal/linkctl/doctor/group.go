@@ -145,7 +145,7 @@ func (g *group) title() string {
 func (g *group) loses() string {
 	var sum int64
 	for _, s := range g.members {
-		sum += s.Lag
+		sum = addLags(sum, s.Lag)
 	}
 	switch {
 	case g.Loses == "" || g.members == nil:

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
@@ -78,7 +79,13 @@ func lagOf(d *link.MirrorData) (sum int64) {
 		if lag.Partition == listing.UnknownPartition {
 			partitions = int64(max(d.NumPartitions, 1))
 		}
-		sum += max(lag.Lag, 0) * partitions
+		if lag.Lag > math.MaxInt64/partitions {
+			return math.MaxInt64
+		}
+		sum = addLags(sum, max(lag.Lag, 0)*partitions)
 	}
 	return sum
 }
+
+// addLags returns the sum of two numbers of records, or the largest number if it does not fit.
+func addLags(a, b int64) int64 { return a + min(b, math.MaxInt64-a) }

@@ -20,7 +20,8 @@ type Options struct {
 	// links whose listing shows an outage; if there is none, to the only link of the plan.
 	Conditions fsm.Conditions
 	// Unreachable are names or patterns of links whose other cluster can't be reached, even if
-	// the listing shows no error.
+	// the listing shows no error. A plan fails a topic over only if this field or Conditions say so, if its definition
+	// has the status FAILED_OVER, or if it is FAILED.
 	Unreachable []string
 	// Links and Topics select mirror topics by names or patterns, see [path.Match]. If they are
 	// empty, all are selected.
@@ -48,6 +49,8 @@ type Options struct {
 	// address, that is assumed to be the listed cluster, with a warning. The steps of these links then show the
 	// differences, but have no commands.
 	OnlyCompare bool
+	// ForScript leaves out the links whose names a script could not find in the output of its tool.
+	ForScript bool
 
 	_ struct{}
 }
@@ -98,6 +101,9 @@ func (p *planner) plan(wanted []*reader.File, goal fsm.Goal) {
 		p.keepOnlyCounts()
 	}
 	p.dropDoubtedLinks()
+	if p.options.ForScript {
+		p.dropUnscriptableLinks()
+	}
 
 	p.explainChoices()
 	p.nameVariables()
@@ -251,7 +257,7 @@ func (p *planner) otherSite(linkName string) site {
 }
 
 // conditions returns the conditions of a plan for the mirror topics of a link. If the other cluster can't be reached
-// now, a topic that is to be writable is failed over. Other goals, and a plan without failovers, wait for that cluster,
+// now, only a failover makes a topic writable. Other goals, and a plan without failovers, wait for that cluster,
 // unless the caller has declared it unreachable.
 func (p *planner) conditions(linkName string, goal fsm.Goal) fsm.Conditions {
 	c, known := p.facts[linkName]

@@ -49,17 +49,18 @@ func TestWhichLinkIsCut(t *testing.T) {
 		want      string
 	}{
 		{"nothing is known", doctor.Options{}, []string{twoLinks}, "orders promote, prices promote"},
-		{"an error shows it", doctor.Options{}, []string{twoLinks, state(noConnection, "")}, "orders failover, prices promote"},
-		{"a task shows it", doctor.Options{Links: []string{"dr"}}, []string{strings.Split(twoLinks, ",{")[0] + "]", `[{"task_name":"AclSync","state":"LINK_UNAVAILABLE","errors":[]}]`}, "orders failover"},
-		{"the lag is gone", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":-1,"last_source_fetch_offset":7}]}`}, "orders failover"},
-		{"the lag is null", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":null,"last_source_fetch_offset":7}]}`}, "orders failover"},
+		{"an error shows it", doctor.Options{}, []string{twoLinks, state(noConnection, "")}, "prices promote, dr orders?"},
+		{"an error shows it, and another link is named", doctor.Options{Unreachable: []string{"up"}}, []string{twoLinks, state(noConnection, "")}, "prices failover, dr orders?"},
+		{"a task shows it", doctor.Options{Links: []string{"dr"}}, []string{strings.Split(twoLinks, ",{")[0] + "]", `[{"task_name":"AclSync","state":"LINK_UNAVAILABLE","errors":[]}]`}, "dr orders?"},
+		{"the lag is gone", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":-1,"last_source_fetch_offset":7}]}`}, "dr orders?"},
+		{"the lag is null", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":null,"last_source_fetch_offset":7}]}`}, "dr orders?"},
 		{"nothing was ever fetched", doctor.Options{}, []string{`{"kind":"KafkaMirrorData","link_name":"dr","mirror_topic_name":"orders","mirror_status":"ACTIVE","mirror_lags":[{"partition":0,"lag":-1,"last_source_fetch_offset":-1}]}`}, "orders promote"},
 		{"said, and one shows it", doctor.Options{Conditions: cut}, []string{twoLinks, state("", noConnection)}, "orders promote, prices failover"},
 		{"said, and none shows it", doctor.Options{Conditions: cut}, []string{twoLinks, state("", "")}, "dr ?, up ?"},
 		{"said, and both lead to one cluster", doctor.Options{Conditions: cut}, []string{twoLinks, state(remote, remote)}, "orders failover, prices failover"},
 		{"said, both lead to one cluster, and one shows it", doctor.Options{Conditions: cut}, []string{twoLinks, state(noConnection+remote, remote)}, "orders failover, prices failover"},
 		{"said, both lead to one cluster, and one has wrong credentials", doctor.Options{Conditions: cut}, []string{twoLinks, state(`,"error":"AUTHENTICATION_ERROR"`+remote, remote)}, "orders failover, prices promote"},
-		{"both lead to one cluster, and one shows it", doctor.Options{}, []string{twoLinks, state(noConnection+remote, remote)}, "orders failover, prices promote"},
+		{"both lead to one cluster, and one shows it", doctor.Options{}, []string{twoLinks, state(noConnection+remote, remote)}, "prices promote, dr orders?"},
 		{"said of a link that is not listed", doctor.Options{Unreachable: []string{"upp"}}, []string{twoLinks, state("", "")}, " ?"},
 		{"a link is selected that is not listed", doctor.Options{Links: []string{"upp"}}, []string{twoLinks}, " ?"},
 		{"a topic is selected that is not listed", doctor.Options{Topics: []string{"price"}}, []string{twoLinks}, " ?"},
@@ -74,7 +75,7 @@ func TestWhichLinkIsCut(t *testing.T) {
 	}
 }
 
-// Records of the other cluster are cut only after a dry run, and if that counts any, only if
+// Records of the other cluster are cut only after a dry run, and only if
 // the caller accepts it. Its listing shows whether anything is to be done.
 func TestCutting(t *testing.T) {
 	const stopped = `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"STOPPED"}]`
@@ -91,7 +92,8 @@ func TestCutting(t *testing.T) {
 		want      string
 	}{
 		{"not counted", doctor.Options{AcceptLoss: true}, []string{stopped}, "orders truncate-and-restore, dr orders?"}, // a dry run
-		{"nothing is lost", doctor.Options{}, []string{stopped, counted(0)}, "orders truncate-and-restore"},
+		{"the count is 0", doctor.Options{}, []string{stopped, counted(0)}, "dr orders?"},
+		{"0 is accepted", doctor.Options{AcceptLoss: true}, []string{stopped, counted(0)}, "orders truncate-and-restore"},
 		{"something is lost", doctor.Options{}, []string{stopped, counted(3)}, "dr orders?"},
 		{"that is accepted", doctor.Options{AcceptLoss: true}, []string{stopped, counted(3)}, "orders truncate-and-restore"},
 		{"it is mirrored", doctor.Options{Other: there("ACTIVE")}, []string{stopped}, ""},
@@ -215,7 +217,7 @@ func TestManyTopics(t *testing.T) {
 	for i := range topics {
 		l.Mirrors = append(l.Mirrors, link.MirrorData{LinkName: "dr", MirrorTopicName: fmt.Sprintf("orders-%06d", i), MirrorStatus: link.MirrorSourceUnavailable})
 	}
-	steps, _ := doctor.Plan(l, nil, fsm.GoalWritable, nil)
+	steps, _ := doctor.Plan(l, nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"*"}})
 	script := doctor.ScriptWithFindings(steps, nil)
 	for line := range strings.Lines(script) {
 		if len(line) > 170 {
@@ -245,7 +247,7 @@ func TestOutline(t *testing.T) {
 	for i := range 5 {
 		topics += fmt.Sprintf(`[{"link_name":"dr","mirror_topic_name":"orders%d","mirror_status":"ACTIVE","num_partition":1,"max_per_partition_mirror_lag":%d}]`, i, i)
 	}
-	steps, _ := doctor.Plan(listed(t, topics), nil, fsm.GoalWritable, nil)
+	steps, _ := doctor.Plan(listed(t, topics), nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"dr"}})
 	want := "1. link dr, topics orders0, orders1, orders2 and 2 more: failover, CAN'T BE UNDONE; it loses the records that were not copied: up to 10 when they were listed, and later ones\n" +
 		"2. link dr, topics orders0, orders1, orders2 and 2 more: wait until STOPPED\n"
 	if got := doctor.Outline(steps); got != want {

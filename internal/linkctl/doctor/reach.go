@@ -177,7 +177,7 @@ func (p *planner) planTopic(m *mirror) {
 		p.reportNoWay(m, err)
 		return
 	}
-	if !p.mayFollow(m, pair.Peer.Status, r) || p.isHeldUp(m, r) {
+	if !p.mayFollow(m, pair.Peer.Status, r) || !p.mayFailOver(m, r) || p.isHeldUp(m, r) {
 		return
 	}
 	p.warnOfDamage(m, r)
@@ -258,6 +258,28 @@ func (p *planner) search(m *mirror, pair fsm.TopicPair) ([]fsm.PlanStep, error) 
 	c.Never |= fsm.PeerReachable // without the other cluster, a failover is the only way
 	steps, err := fsm.Plan(pair, m.goal, c)
 	return append(creation, steps...), err
+}
+
+// mayFailOver reports whether a route has no failover, or one that was asked for, and adds a finding if not. A goal
+// asks for the failover of a FAILED topic, because nothing else keeps its records.
+func (p *planner) mayFailOver(m *mirror, r *route) bool {
+	isDeclared := p.declared[m.link] || p.options.Conditions.Never.Has(fsm.PeerReachable)
+	isOnlyWay := m.status == link.MirrorFailed && m.request == nil
+	failsOver := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool { return s.Event == fsm.EventFailover })
+	if !failsOver || m.failover || isDeclared || isOnlyWay {
+		return true
+	}
+
+	why, cure := "the topic is "+string(m.status), "To fail over, add --unreachable="+quote(m.link)+"."
+	if h := p.health[m.link]; m.status != link.MirrorFailed && h != nil && h.isBroken() {
+		why, cure = h.why, cure+" To wait for the link and promote, add --no-failover."
+	}
+	if m.request != nil {
+		cure += " A definition asks for a failover with the status FAILED_OVER."
+	}
+	p.add(codeFailoverUnasked, validate.SeverityError, m.link, m.topic,
+		"the topic can't be promoted now, because "+why+"; a failover loses the records that were not copied, so it must be asked for", cure)
+	return false
 }
 
 // mayFollow reports whether the steps of a route are allowed, and adds a finding if not.
@@ -381,6 +403,9 @@ func (p *planner) addTopicStep(m *mirror, r *route, i int) {
 	case step.isReversal():
 		p.limitLag(&step)
 	}
+	if (step.Loses != "" || step.kind == deleteTopic) && m.since > 0 && !p.platform {
+		step.stamp = stampOf(m.topic, m.status, m.since)
+	}
 	if s.Side == fsm.Peer {
 		step.Peer = true
 		step.at = g.there
@@ -407,16 +432,16 @@ func (p *planner) addFinalWait(m *mirror, r *route) {
 	p.steps = append(p.steps, step)
 }
 
-// tieToOutage makes the script fail a topic over only while the listed outage lasts. That does not apply if the user
-// has asked for the failover or declared the outage, or if the topic is FAILED.
+// tieToOutage makes the script fail a topic over only while the listed outage lasts, if the listing shows one. That
+// does not apply if a definition asks for the failover, or if the topic is FAILED.
 func (p *planner) tieToOutage(g *guard, m *mirror) {
-	if m.failover || p.declared[m.link] || m.status == link.MirrorFailed {
+	if m.failover || m.status == link.MirrorFailed {
 		return
 	}
-	switch {
-	case p.health[m.link].inLinkList:
+	switch h := p.health[m.link]; {
+	case h.inLinkList:
 		g.outage = true
-	case m.status.Overlay():
+	case h.isBroken() && m.status.Overlay():
 		g.from = withoutState(g.from, link.MirrorActive)
 	}
 }
@@ -431,9 +456,13 @@ func notCopied(lag int64) string {
 
 // notKept describes the records that a truncation on the other cluster loses.
 func notKept(counted int64) string {
-	return fmt.Sprintf("the records that only the other cluster has: %d when they were counted; the script stops if there are more. "+
+	when := " when they were counted"
+	if counted == 0 {
+		when += `, which may mean "not counted"`
+	}
+	return fmt.Sprintf("the records that only the other cluster has: %d%s; the script stops if there are more. "+
 		"A partition can be counted whole, even if it is then copied again. The count can omit records that differ after a crash, and old records: "+
-		"the restored topic loses all before the start of this cluster's topic, whenever retention moves that start, or DeleteRecords does", counted)
+		"the restored topic loses all before the start of this cluster's topic, whenever retention moves that start, or DeleteRecords does", counted, when)
 }
 
 // linkStep identifies a step or a finding that is added only once for all mirror topics of a link.

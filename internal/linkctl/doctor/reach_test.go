@@ -18,13 +18,15 @@ func TestReach(t *testing.T) {
 	const oneWay = `{"data":[{"link_name":"calm","name":"link.mode","value":"DESTINATION"}]}`
 	for _, tc := range []struct {
 		goal              fsm.Goal
+		unreachable       []string
 		steps, impossible string
 	}{
-		{fsm.GoalWritable, "a failover, a wait, b failover, b wait, d promote, d wait", "e"},
-		{fsm.GoalMirror, "c count", "c e"},
-		{fsm.GoalGone, "a delete, b delete, c delete, d delete", "e"},
+		{fsm.GoalWritable, []string{"dr"}, "a failover, a wait, b failover, b wait, d promote, d wait", "e"},
+		{fsm.GoalWritable, nil, "d promote, d wait", "a b e"},
+		{fsm.GoalMirror, nil, "c count", "c e"},
+		{fsm.GoalGone, nil, "a delete, b delete, c delete, d delete", "e"},
 	} {
-		steps, findings := doctor.Plan(listed(t, outage, oneWay), nil, tc.goal, nil)
+		steps, findings := doctor.Plan(listed(t, outage, oneWay), nil, tc.goal, &doctor.Options{Unreachable: tc.unreachable})
 		var got, impossible []string
 		for _, s := range steps {
 			what, _, _ := strings.Cut(s.Text, " ")
@@ -56,10 +58,10 @@ func TestReachOverLink(t *testing.T) {
 	}{
 		{state("ACTIVE"), fsm.Conditions{}, "promote"},
 		{state("ACTIVE"), fsm.Conditions{Never: fsm.PeerReachable}, "failover"},
-		{state("UNAVAILABLE"), fsm.Conditions{}, "failover"},
+		{state("UNAVAILABLE"), fsm.Conditions{Never: fsm.PeerReachable}, "failover"},
 		{state("PAUSED"), fsm.Conditions{}, "resume"},
 		{state("PAUSED"), fsm.Conditions{Never: fsm.PeerReachable}, "failover"},
-		{state("FAILED"), fsm.Conditions{}, "failover"},
+		{state("FAILED"), fsm.Conditions{Never: fsm.PeerReachable}, "failover"},
 	} {
 		l := listed(t, tc.link, topic)
 		f := reader.ReadFile("x.tf", []byte(strings.Replace(mirrors("t", `status = "PROMOTED"`), "old", "dr", 1)), reader.Terraform)

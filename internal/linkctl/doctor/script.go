@@ -24,6 +24,7 @@ import (
 //
 // The script has one command for many topics. Before each, it lists the topics again, and skips those that are done or
 // not listed. So it can be run again. A state that the plan does not expect stops it, unless it has begun to change topics.
+// Before a step that loses records, it stops if the topics have got their listed status anew, as after a failback.
 // Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag. Before a
 // reversal it waits until the topic's lag is known and at most the step's MaxLag. It leaves a topic that is still behind
 // when no lag has fallen for a minute. With the step's AnyLag, it does not wait.
@@ -422,6 +423,9 @@ func (w *scriptWriter) act(g *group) {
 			w.call("look", w.topicLister(g))
 		}
 		w.call("choose", quote(g.guard.from), quote(g.guard.done))
+		if stamps := stampsOf(batch); stamps != nil {
+			w.call("same_time", inLines(stamps))
+		}
 		if g.guard.outage {
 			w.call("still_broken", quote(g.Link), g.at.listLinks())
 		}
@@ -439,6 +443,15 @@ func (w *scriptWriter) act(g *group) {
 		w.setNames(topicsOf(g.members))
 	}
 	w.await(g, g.guard.then)
+}
+
+func stampsOf(steps []*Step) (stamps []string) {
+	for _, s := range steps {
+		if s.stamp != "" {
+			stamps = append(stamps, s.stamp)
+		}
+	}
+	return stamps
 }
 
 // awaitSmallLag writes the wait before a reversal of the topics in the variable names. It ends with a new list.

@@ -59,7 +59,7 @@ func TestScriptOfDefinitions(t *testing.T) {
 func TestFailoversComeFirst(t *testing.T) {
 	l := listed(t, `[{"link_name":"a","mirror_topic_name":"calm","mirror_status":"ACTIVE"},
 		{"link_name":"b","mirror_topic_name":"one","mirror_status":"SOURCE_UNAVAILABLE"},{"link_name":"c","mirror_topic_name":"two","mirror_status":"LINK_FAILED"}]`)
-	steps, _ := doctor.Plan(l, nil, fsm.GoalWritable, nil)
+	steps, _ := doctor.Plan(l, nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"b", "c"}})
 	got := regexp.MustCompile(`(?m)^(?:confluent kafka mirror \w+ \w+|wait_for )`).FindAllString(doctor.ScriptWithFindings(steps, nil), -1)
 	want := []string{"confluent kafka mirror failover one", "confluent kafka mirror failover two", "wait_for ", "wait_for ", "confluent kafka mirror promote calm", "wait_for "}
 	if !slices.Equal(got, want) {

@@ -47,6 +47,8 @@ type Step struct {
 	// guard and linkChecks are shared, and must not be changed. They are nil only for the kind foreign.
 	guard *guard
 	*linkChecks
+	// stamp is the listed status of the topic with its time, for a step that loses records. See [stampOf].
+	stamp string
 	// urgent is set for a failover that needs no other step, and for the wait after it. A script runs these first.
 	urgent bool
 	// settings is set for the kinds createLink, setConfigs and createMirror, and goalTopics for checkGoal.

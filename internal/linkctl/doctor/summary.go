@@ -56,7 +56,7 @@ func newSummary(all []*group, findings []Finding) *summary {
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
 			remarks = append(remarks, f)
-		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeNotApplied:
+		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeNotApplied, f.Code == codeNextPage:
 			warnings = append(warnings, f)
 		}
 	}
@@ -325,7 +325,7 @@ func (s *summary) risks() []string {
 		losses = []string{"No records are lost."}
 	}
 	if slices.ContainsFunc(kinds, func(g *group) bool { return g.Event == fsm.EventFailover || g.Event == fsm.EventTruncateAndRestore }) {
-		losses = append(losses, "FOR ONE OUTAGE: delete this script afterwards. It can't tell a later outage from this one, and would act again.")
+		losses = append(losses, "FOR ONE OUTAGE: delete this script afterwards. It can't always tell a later outage from this one.")
 	}
 	return append(lines, losses...)
 }

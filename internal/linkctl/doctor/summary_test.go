@@ -27,7 +27,7 @@ func TestFirstLinesOfAScript(t *testing.T) {
 		}
 	}
 
-	script := doctor.ScriptWithFindings(doctor.Plan(l, nil, fsm.GoalWritable, nil))
+	script := doctor.ScriptWithFindings(doctor.Plan(l, nil, fsm.GoalWritable, &doctor.Options{Unreachable: []string{"dr*"}}))
 	lines := strings.Split(script, "\n")[:20]
 	for _, line := range lines {
 		if !strings.HasPrefix(line, "#") || len(line) > 160 {
@@ -107,7 +107,7 @@ func TestCountingAndActingAreApart(t *testing.T) {
 		{"there is nothing to count", strings.ReplaceAll(topics, "STOPPED", "PAUSED"), true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			steps, _ := doctor.Plan(listed(t, c.listing), nil, fsm.GoalSource, &doctor.Options{Count: c.count})
+			steps, _ := doctor.Plan(listed(t, c.listing), nil, fsm.GoalSource, &doctor.Options{Count: c.count, AcceptLoss: true})
 			var got []string
 			for _, s := range steps {
 				if !s.Wait {

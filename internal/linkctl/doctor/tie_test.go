@@ -195,7 +195,7 @@ func TestLinkToItself(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			l := listed(t, c.listing)
 			l.LocalCluster = "west"
-			if got := brief(doctor.Plan(l, nil, fsm.GoalWritable, nil)); got != c.want {
+			if got := brief(doctor.Plan(l, nil, fsm.GoalWritable, &doctor.Options{Conditions: fsm.Conditions{Never: fsm.PeerReachable}})); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})

@@ -17,11 +17,16 @@ import (
 // The type of an answer follows from its kind or else from the members of its first
 // item; a list may be the bare array of its items.
 func (l *Listing) json(document []byte) error {
-	items, kind, self, err := itemsOf(document)
+	items, kind, pages, err := itemsOf(document)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
-	l.setClusterFrom(self)
+	for _, page := range pages {
+		l.setClusterFrom(page.Self)
+		if page.Self != "" || page.Next != "" {
+			l.Pages = append(l.Pages, page)
+		}
+	}
 	if document[0] == '[' {
 		l.endDescription()
 		defer l.endDescription()
@@ -52,9 +57,15 @@ func (l *Listing) json(document []byte) error {
 			err = decode(&l.Altered, item)
 		case kindError:
 			err = decode(&l.Errors, item)
+		case kindErrors:
+			var failure struct{ Errors []link.ErrorBody }
+			err = json.Unmarshal(item, &failure)
+			l.Errors = append(l.Errors, failure.Errors...)
 		default: // output of the confluent command, whose members have the names of its table columns
 			var members map[string]any
-			if json.Unmarshal(item, &members) != nil {
+			exact := json.NewDecoder(bytes.NewReader(item))
+			exact.UseNumber()
+			if exact.Decode(&members) != nil {
 				return errOther
 			}
 			err = l.object(members)
@@ -69,8 +80,11 @@ func (l *Listing) json(document []byte) error {
 // shortestMirror is less than the length of any mirror topic in JSON.
 const shortestMirror = len(`{"mirror_topic_name":"","mirror_status":""}`)
 
-// kindError is the kind that this package uses for an error body, which has none.
-const kindError = "error"
+// The kinds that this package uses for an error body and for an object with a list of them, which have none.
+const (
+	kindError  = "error"
+	kindErrors = "errors"
+)
 
 // lists maps the kind of a list to the kind of its items.
 var lists = map[string]string{
@@ -78,36 +92,37 @@ var lists = map[string]string{
 	link.KindMirrorList: link.KindMirror, link.KindAlterMirrorsList: link.KindAlterMirror,
 }
 
-// itemsOf splits a document into its items. It also returns their kind and the address of
-// the answer, each empty if the document does not have it.
-func itemsOf(document []byte) (items []json.RawMessage, kind, self string, err error) {
-	var head struct {
+// itemsOf splits a document into its items. It also returns their kind, which is empty if the document does not have
+// it, and the addresses of its answers.
+func itemsOf(document []byte) (items []json.RawMessage, kind string, pages []Page, err error) {
+	type answer struct {
 		Kind     string
-		Metadata struct{ Self string }
+		Metadata Page
 		Data     []json.RawMessage
 	}
+	var head answer
 	if document[0] == '[' {
 		if err = json.Unmarshal(document, &items); err == nil && len(items) > 0 {
 			_ = json.Unmarshal(items[0], &head) // an item that is no object has no kind
 		}
 		if head.Data == nil {
-			return items, "", head.Metadata.Self, err
+			return items, "", []Page{head.Metadata}, err
 		}
-		pages := items // jq puts them in a list
-		for items = nil; len(pages) > 0 && err == nil; pages = pages[1:] {
-			head.Data = nil
-			err = json.Unmarshal(pages[0], &head)
-			items = append(items, head.Data...)
+		var answers []answer // jq puts them in a list
+		err = json.Unmarshal(document, &answers)
+		items = nil
+		for _, a := range answers {
+			items, pages = append(items, a.Data...), append(pages, a.Metadata)
 		}
-		return items, lists[head.Kind], head.Metadata.Self, err
+		return items, lists[head.Kind], pages, err
 	}
 	if err := json.Unmarshal(document, &head); err != nil {
-		return nil, "", "", err
+		return nil, "", nil, err
 	}
 	if item, ok := lists[head.Kind]; ok || head.Data != nil {
-		return head.Data, item, head.Metadata.Self, nil
+		return head.Data, item, []Page{head.Metadata}, nil
 	}
-	return []json.RawMessage{document}, head.Kind, head.Metadata.Self, nil
+	return []json.RawMessage{document}, head.Kind, []Page{head.Metadata}, nil
 }
 
 // kindByMembers infers the kind of an item from its members. It is empty if the item is not
@@ -121,8 +136,10 @@ func kindByMembers(item []byte) string {
 		return slices.ContainsFunc(names, func(name string) bool { _, ok := members[name]; return ok })
 	}
 	switch {
-	case has("error_code") && has("message"):
+	case isError(members):
 		return kindError
+	case len(members) == 1 && isListOfErrors(members["errors"]):
+		return kindErrors
 	case has("mirror_topic_name") && has("error_code") && !has("partition") && !bytes.HasPrefix(members["error_code"], []byte(`"`)):
 		// The confluent command has a row for each partition, or totals whose code is a string.
 		return link.KindAlterMirror
@@ -134,6 +151,31 @@ func kindByMembers(item []byte) string {
 		return link.KindLink
 	}
 	return ""
+}
+
+// isError reports whether an object is an error of the API. All its members are optional. The error of a task or of a
+// mirror topic differs by its error_message.
+func isError(members map[string]json.RawMessage) bool {
+	has := func(name string) bool { return members[name] != nil }
+	if has("error_code") && has("message") {
+		return true
+	}
+
+	for name := range members {
+		if !slices.Contains([]string{"id", "status", "code", "title", "detail", "source", "error_code", "message", "type", "instance"}, name) {
+			return false
+		}
+	}
+	if status, err := strconv.Atoi(strings.Trim(string(members["status"]), `"`)); err == nil {
+		return status >= 400
+	}
+	_, err := strconv.Atoi(string(members["error_code"]))
+	return err == nil || !has("status") && (has("title") || has("detail"))
+}
+
+func isListOfErrors(value json.RawMessage) bool {
+	var list []map[string]json.RawMessage
+	return json.Unmarshal(value, &list) == nil && slices.ContainsFunc(list, isError)
 }
 
 // decode appends an item of the API.
@@ -170,6 +212,10 @@ func scalar(v any) string {
 		return v
 	case float64:
 		return fmt.Sprintf("%.0f", v)
+	case json.Number:
+		if f, err := v.Float64(); err == nil && strings.ContainsAny(v.String(), ".eE") { // jq writes large numbers so
+			return scalar(f)
+		}
 	case []any:
 		var parts []string
 		for _, e := range v {

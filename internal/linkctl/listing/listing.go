@@ -36,6 +36,8 @@ type Listing struct {
 	// requests.
 	Altered []link.AlterMirrorData
 	Errors  []link.ErrorBody
+	// Pages are the addresses of the API's answers.
+	Pages []Page
 	// LocalCluster is the id of the cluster, empty where no document has it.
 	LocalCluster string
 	// ClusterMirrors is output of kafka-cluster-mirrors.sh, about Apache Kafka's own mirrors (early access).
@@ -99,11 +101,30 @@ func (l *Listing) Add(document []byte) error {
 	l.TransitionErrors = append(l.TransitionErrors, read.TransitionErrors...)
 	l.Altered = append(l.Altered, read.Altered...)
 	l.Errors = append(l.Errors, read.Errors...)
+	l.Pages = append(l.Pages, read.Pages...)
 	l.Skipped = append(l.Skipped, read.Skipped...)
 	l.LocalCluster = read.LocalCluster
 	l.listedCluster = cmp.Or(read.listedCluster, l.listedCluster)
 	l.fromTools, l.fromOthers = l.fromTools || read.fromTools, l.fromOthers || read.fromOthers
 	return nil
+}
+
+// Page has the address of an answer of the API, and that of the next page if its list goes on.
+type Page struct{ Self, Next string }
+
+// LacksPage reports whether a list has a next page that the listing does not contain. A server may give all pages one
+// address, so a later answer with the address of a page counts as its next one.
+func (l *Listing) LacksPage() bool {
+	last := map[string]int{}
+	for i, page := range l.Pages {
+		last[page.Self] = i
+	}
+	for i, page := range l.Pages {
+		if _, isListed := last[page.Next]; page.Next != "" && !isListed && last[page.Self] == i {
+			return true
+		}
+	}
+	return false
 }
 
 // FromKafkaTools reports whether all items were printed by Kafka's own tools, such as kafka-mirrors. These are the tools

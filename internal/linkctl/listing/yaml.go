@@ -86,7 +86,7 @@ func (l *Listing) yamlDocument(text string) error {
 			return errOther
 		}
 		var err error
-		if members["data"] != nil || members["kind"] != nil { // of the API
+		if members["data"] != nil || members["kind"] != nil || members["message"] != nil || members["title"] != nil || members["detail"] != nil { // of the API
 			var answer []byte
 			if answer, err = json.Marshal(members); err == nil {
 				err = l.json(answer)

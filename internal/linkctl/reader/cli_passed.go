@@ -16,16 +16,22 @@ import (
 
 // inspectors are programs that leave a file as it is, and gitQueries the commands of git that do.
 var (
-	inspectors = strings.Fields("linkctl sha1sum sha256sum sha512sum shasum md5sum cksum cmp realpath readlink basename dirname")
+	inspectors = strings.Fields(`linkctl sha1sum sha256sum sha512sum shasum md5sum cksum cmp realpath readlink basename dirname
+		egrep fgrep rg bat nl od hexdump du type findstr get-content get-item get-filehash test-path select-string write-host write-output`)
 	gitQueries = strings.Fields("add commit diff log ls-files show status")
 )
+
+// isInspector reports whether a command is known to leave the files that it is given as they are.
+func isInspector(tool string, args []*document.Fragment) bool {
+	isGitQuery := tool == "git" && len(args) > 0 && slices.Contains(gitQueries, args[0].String())
+	return isGitQuery || slices.Contains(inspectors, strings.ToLower(tool))
+}
 
 // passFiles records the arguments of the current command, an unknown program or function that may edit them.
 func (s *script) passFiles(program *document.Fragment, args []*document.Fragment) {
 	tool := toolOf(program)
 	isRule := s.makefile != nil && (strings.HasSuffix(tool, ":") || s.makefile.byTarget[program.String()] != nil && hasWord(args, ":"))
-	isGitQuery := tool == "git" && len(args) > 0 && slices.Contains(gitQueries, args[0].String())
-	inspects := isGitQuery || slices.Contains(inspectors, tool) || strings.HasPrefix(tool, "kafka-") || onlyReads(tool)
+	inspects := isInspector(tool, args) || strings.HasPrefix(tool, "kafka-") || onlyReads(tool)
 	edits := editsInPlace.MatchString(tool + " " + joinWords(args))
 
 	for _, w := range args {
@@ -43,8 +49,9 @@ func (s *script) passFiles(program *document.Fragment, args []*document.Fragment
 	}
 }
 
-// editsInPlace matches the spellings of sed -i and perl -i that [script.writeFiles] does not follow.
-var editsInPlace = regexp.MustCompile(`^\W*(?i:g?sed|perl)\W* (?:.* )?-[-Enpr]*i`)
+// editsInPlace matches the commands that write to a file which they are given, such as perl -i, and the spellings of
+// sed -i that [script.writeFiles] does not follow.
+var editsInPlace = regexp.MustCompile(`^\W*(?i:g?sed|perl)\W* (?:.* )?-[-Enpr]*i|^(?:g?awk|yq) (?:.* )?--?i|^sort (?:.* )?--?o`)
 
 // isOnlyPassed reports whether an open file would be wholly known, if no unknown command got it as an argument.
 func (s *script) isOnlyPassed(name string) bool {
@@ -122,12 +129,13 @@ func (s *script) markEditedFile(c *context, cmd *shellCommand, file string, isWh
 		editor = "the rule that makes " + name
 	case mayPrecede(s.passedBy[file]):
 		c.NotApplied = "any edit of " + name + " by " + describeCommand(s.passedBy[file])
+		c.FileEditedBy = describeCommand(s.passedBy[file]) + ", which is given " + name + ","
 		return
 	default:
 		return
 	}
 
-	c.AllLinesRead = false
+	c.AllLinesRead, c.FileEditedBy = false, editor
 	if isWhollyRead {
 		c.ChangedBy = cmp.Or(c.ChangedBy, editor)
 	}

@@ -80,6 +80,8 @@ type Context struct {
 	// NotApplied names, for a message, what arguments or other files might add to the request: the overlays of
 	// Kustomize or ytt, other values for those in terraform.tfvars, or edits by an unknown command.
 	NotApplied string
+	// FileEditedBy is set if ChangedBy or NotApplied is about the config file. It names the command or the rule of make.
+	FileEditedBy string
 	// AllLinesRead is set if a config file counts as partly read only because an unknown command gets it as an
 	// argument. That accounts for one finding with the code defined-elsewhere.
 	AllLinesRead bool
@@ -354,6 +356,9 @@ func (s *script) skip(cmd *shellCommand) {
 		s.printed = ""
 		return
 	case slices.Contains(bystanders, name):
+		if name != "sed" && editsInPlace.MatchString(joinWords(words)) { // [script.writeFiles] follows sed
+			s.passFiles(words[0], words[1:])
+		}
 		return
 	}
 	s.printed = ""
@@ -378,7 +383,7 @@ func (s *script) skip(cmd *shellCommand) {
 	if words[0].String() == "sudo" && len(words) > 1 {
 		words = words[1:]
 	}
-	if !onlyReads(words[0].String()) {
+	if !onlyReads(words[0].String()) && !isInspector(toolOf(words[0]), words[1:]) {
 		s.passFiles(words[0], words[1:])
 		s.mayAddTo(words[1:])
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -121,7 +122,7 @@ func (r *lossReport) placeholders() {
 			variable = variableInSecret
 		}
 		isPlaceholder := func(p part) bool {
-			return p.origin == plainText && variable.MatchString(strings.ReplaceAll(p.text, eventHubsUser, ""))
+			return p.origin == plainText && variable.MatchString(text.WithoutDefaultGroup(strings.ReplaceAll(p.text, eventHubsUser, "")))
 		}
 		if slices.ContainsFunc(r.item.split(s.value), isPlaceholder) {
 			detail := cmp.Or(s.what, "the value") + " looks like it has a variable, but is written as text; fill in a template before you convert it"

@@ -1,7 +1,7 @@
 resource "confluent_kafka_mirror_topic" "a" {
   source_kafka_topic { topic_name = "orders" }
   cluster_link { link_name = "dr-link" }
-  status = "PROMOTED"
+  status = "FAILED_OVER"
 }
 resource "confluent_kafka_mirror_topic" "b" {
   source_kafka_topic { topic_name = "users" }

@@ -41,6 +41,7 @@ var shellParts = []shellPart{
 	{name: "choose", needs: []string{"failed"}},
 	{name: "at_goal", needs: []string{"states"}},
 	{name: "still_broken", needs: []string{"rows"}},
+	{name: "same_time", needs: []string{"objects"}},
 	{name: "accepted", needs: []string{"objects"}},
 	{name: "loses_at_most", needs: []string{"objects"}},
 	{name: "reason", needs: []string{"objects"}},

@@ -16,6 +16,7 @@ total=$1 left_out=$2 result=$3 link=$4 here=$5 names=$6
 . ./choose.sh
 . ./at_goal.sh
 . ./still_broken.sh
+. ./same_time.sh
 . ./loses_at_most.sh
 . ./wait_for.sh
 . ./wait_for_lag.sh

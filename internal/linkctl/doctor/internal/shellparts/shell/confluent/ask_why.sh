@@ -16,7 +16,7 @@ ask_why() { # FUNCTION 'OPTION...': prints the new reasons of ten more waiting t
     case $why in
     *'the logs have diverged'*)
       hint="Nothing of $name was cut. To make it writable again: $failover"
-      if [ "$side" = there ] && "$1_withdraw" "$name" < /dev/null > "$answer" && ! grep -q '"error_message": *"[^"]' "$answer"; then
+      if [ "$side" = there ] && "$1_withdraw" "$name" < /dev/null > "$answer" && ! grep -q -E '"error_message": *"[^"]|"error_code": *"?-?[1-9]' "$answer"; then
         hint="Nothing of $name was cut, and its restore was withdrawn, so it becomes writable on $at"
       fi
       hint="$hint. Compare both topics, and decide which to keep. Save the records that only the other one has."
