@@ -18,7 +18,7 @@ type Action struct {
 	// From is the cluster that sent the request, or whose records were copied; it is empty
 	// if the action concerns a single cluster, or if a client requested it.
 	From string
-	// Actor is the client that called, from [store.WithActor].
+	// Actor is the client that called, from [store.WithActor]. In a [Trace], a request without one has "client" or [TestActor].
 	Actor string
 	// Link and Topic are empty if the action has none.
 	Link, Topic string
@@ -29,7 +29,8 @@ type Action struct {
 	// Detail is a short description; it may be empty.
 	Detail string
 	// Status is the status that the API shows afterwards: the status of the mirror
-	// topic, or the state of the link if there is no topic.
+	// topic, or the state of the link if there is no topic. After a request, it is ABSENT if there is no such link or
+	// topic. The changes that an action causes come before it in a [Trace], as [Becomes].
 	Status string
 	// Error is the error, empty if there was none.
 	Error string

@@ -229,5 +229,5 @@ func (w *World) recordCall(ctx context.Context, c *call, op link.Operation, err 
 		}
 		c.n.wrote[c.action.Actor] = w.now
 	}
-	w.noteCall(c, err)
+	w.noteCall(ctx, c, err)
 }

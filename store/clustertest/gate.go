@@ -29,10 +29,14 @@ var _ kv.Backend = (*gate)(nil)
 // noFaultKey is the context key of the world's own reads, which no fault affects.
 type noFaultKey struct{}
 
+// errCrashed is the error of a crashed cluster's backend. It is that of a fault, because a cluster can crash in the middle
+// of its work. A backend that is really closed fails that work.
+var errCrashed error = &faultError{kv.ErrClosed}
+
 // beforeAccess is called before each use of the backend.
 func (g *gate) beforeAccess(ctx context.Context, what string) (faultEffect, error) {
 	if g.n.isDown() {
-		return faultEffect{}, kv.ErrClosed
+		return faultEffect{}, errCrashed
 	}
 	if ctx.Value(noFaultKey{}) != nil {
 		return faultEffect{}, nil

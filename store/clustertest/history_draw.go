@@ -1,5 +1,7 @@
 package clustertest
 
+import "encoding/binary"
+
 // The limits of a drawn history.
 const (
 	maxDrawnMoves    = 40
@@ -8,8 +10,12 @@ const (
 	maxDrawnFailures = 3
 )
 
-// HistoryOf makes a history from the bytes of a fuzzer, a move from each two. Its moves are of these kinds, or of all if
-// you name none. An unknown kind is drawn like the others, and [World.Play] rejects it.
+// nearTopics is the number of first topics on which most drawn moves meet. As many others lie further back.
+const nearTopics = 6
+
+// HistoryOf makes a history from the bytes of a fuzzer, a move from each two. Its moves are of these kinds. If you name
+// none, they are of all but [MoveCreateSource] and [MoveDeleteMirror]. An unknown kind is drawn like the others, and
+// [World.Play] rejects it. Most moves select one of the first six topics, and the others can select any.
 //
 // So that a sound client passes, the history has at most:
 //   - 40 moves;
@@ -19,7 +25,11 @@ const (
 // Later versions may read the same bytes as other moves. So keep a failure as the code that [History.GoString] prints.
 func HistoryOf(data []byte, kinds ...MoveKind) History {
 	if len(kinds) == 0 {
-		kinds = MoveKinds()
+		for _, info := range kindInfos {
+			if !info.onlyIfNamed {
+				kinds = append(kinds, info.kind)
+			}
+		}
 	}
 	var weighted []*kindInfo
 	for _, kind := range kinds {
@@ -29,10 +39,18 @@ func HistoryOf(data []byte, kinds ...MoveKind) History {
 		}
 	}
 
+	if len(data) < 2 {
+		return nil
+	}
+	skipped := nearTopics * int(binary.BigEndian.Uint16(data))
+
 	var h History
 	var drawn totals
 	for ; len(data) >= 2 && len(h) < maxDrawnMoves; data = data[2:] {
 		m := weighted[int(data[0])%len(weighted)].move(data[1])
+		if m.Topic >= nearTopics {
+			m.Topic += skipped
+		}
 		if next := drawn.with(m); next.areWithinLimits() {
 			h = append(h, m)
 			drawn = next

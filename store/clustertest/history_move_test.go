@@ -96,7 +96,7 @@ func TestEachKindOfMove(t *testing.T) {
 		{moves: "reverse wait crash-source", east: "crashed", west: "STOPPED 1", oneWay: "ACTIVE 1"},
 	}
 
-	played := onTopicB("requests fail-request lose-answer") // by TestMovesHappenBetweenRequests
+	played := onTopicB("requests fail-request lose-answer create-source delete-mirror") // by other tests
 	for _, c := range cases {
 		played = append(played, onTopicB(c.moves)...)
 		for _, mode := range []string{"BIDIRECTIONAL", "DESTINATION", "SOURCE"} {
@@ -126,6 +126,62 @@ func TestEachKindOfMove(t *testing.T) {
 		if !slices.ContainsFunc(played, func(m clustertest.Move) bool { return m.Kind == kind }) {
 			t.Errorf("no case plays %s", kind)
 		}
+	}
+}
+
+func TestMovesThatChangeTheTopics(t *testing.T) {
+	for moves, want := range map[string]string{
+		"create-source create-source":     "[a b b-2 b-3] [a b]",
+		"reverse wait create-source":      "[a b] [a b b-2]",
+		"crash-source create-source":      "[a b] [a b]",
+		"delete-mirror":                   "[a b] [a]",
+		"reverse wait delete-mirror wait": "[a] [a b]",
+	} {
+		t.Run(moves, func(t *testing.T) {
+			w := worldForMoves(t, "BIDIRECTIONAL")
+			w.Play(onTopicB(moves))
+			if got := fmt.Sprint(w.Topics("east"), w.Topics("west")); got != want {
+				t.Errorf("east and west have the topics %s, want %s", got, want)
+			}
+			w.Check()
+		})
+	}
+}
+
+func TestPlayedHasOnlyTheMovesThatTookEffect(t *testing.T) {
+	for moves, want := range map[string]string{
+		"pause pause resume resume":                          "pause resume",
+		"restore failover wait failover promote restore":     "failover wait restore",
+		"heal cut heal stop-consumers resume-link":           "cut heal",
+		"crash-source crash-source produce recreate-source":  "crash-source",
+		"start-consumers stop-consumers pause-link produce":  "start-consumers stop-consumers pause-link produce",
+		"reverse wait recreate-source fail-request failover": "reverse wait",
+	} {
+		t.Run(moves, func(t *testing.T) {
+			w := worldForMoves(t, "BIDIRECTIONAL")
+			w.Play(onTopicB("produce"))
+			h := onTopicB(moves)
+			if i := slices.IndexFunc(h, func(m clustertest.Move) bool { return m.Kind == clustertest.MoveFailRequest }); i >= 0 {
+				h[i].Topic = 0
+			}
+			w.Play(h)
+			w.Cure()
+			if got := w.Played(); !slices.Equal(got, onTopicB(want)) {
+				t.Errorf("played %#v, want %s", got, want)
+			}
+		})
+	}
+}
+
+func TestPlayedCountsTheRequestsThatWereMade(t *testing.T) {
+	w := worldForMoves(t, "BIDIRECTIONAL")
+	w.Play(clustertest.History{{Kind: clustertest.MoveFailRequest}, {Kind: clustertest.MoveRequests, Count: 5}, {Kind: clustertest.MoveCut}})
+	for range 3 {
+		send(t, w, "resume")
+	}
+	want := clustertest.History{{Kind: clustertest.MoveFailRequest}, {Kind: clustertest.MoveRequests, Count: 2}}
+	if got := w.Played(); !slices.Equal(got, want) {
+		t.Errorf("played %#v, want %#v", got, want)
 	}
 }
 
@@ -176,8 +232,8 @@ func TestTopicSelectsEachMirrorTopic(t *testing.T) {
 }
 
 func TestMovesWithNothingToActOn(t *testing.T) {
-	const all = "produce start-consumers stop-consumers recreate-source pause resume reverse reverse-and-pause restore promote failover " +
-		"pause-link resume-link cut refuse-login crash-source heal wait"
+	const all = "produce start-consumers stop-consumers recreate-source create-source pause resume reverse reverse-and-pause restore promote failover " +
+		"pause-link resume-link cut refuse-login crash-source delete-mirror heal wait"
 	for name, prepare := range map[string]func(*clustertest.T){
 		"no mirror topics": func(w *clustertest.T) { w.DeleteTopic("west", "a"); w.DeleteTopic("west", "b") },
 		"no source":        func(w *clustertest.T) { w.DeleteTopic("east", "b") },

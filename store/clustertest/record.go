@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -118,16 +119,37 @@ func (w *World) noteFault(a *Action) {
 }
 
 // noteCall records a request of a client. The caller must hold the lock.
-func (w *World) noteCall(c *call, err error) {
+func (w *World) noteCall(ctx context.Context, c *call, err error) {
 	if w.kept == 0 {
 		return
 	}
 	a := c.action
+	if ctx.Value(ownCallKey{}) != nil {
+		a.Actor = cmp.Or(a.Actor, TestActor)
+	}
 	a.Actor = cmp.Or(a.Actor, "client")
+	a.Status = c.n.statusAfter(&a)
 	if a.At = w.now; err != nil {
 		a.Error = store.APIError(err, link.Edition{}).Body.Message
 	}
 	w.note(&a)
+}
+
+// statusAfter returns the status of what a request is about. The caller must hold the lock.
+func (n *node) statusAfter(a *Action) string {
+	at, hasLink := n.half(a.Link)
+	topic := a.Topic
+	if hasLink && topic != "" && a.What == string(link.OpCreateMirror) { // the request names the source topic
+		topic = n.halves[at].Prefix + topic
+	}
+
+	switch {
+	case a.Link == "":
+		return ""
+	case !hasLink, topic != "" && n.topics[topic] == nil:
+		return string(fsm.Absent)
+	}
+	return n.status(a.Link, topic)
 }
 
 // noteMessage records a message of one cluster to another.

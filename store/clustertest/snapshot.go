@@ -365,6 +365,7 @@ func (w *World) load(ctx context.Context, s *snapshot) ([]*node, error) {
 	w.now, w.numbers, w.fetchMax, w.lag = s.Now, s.Numbers, s.FetchMax, s.Lag
 	w.kafkaLogs, w.reads = s.Format == kafkaLogsFormat, 0
 	w.removeFaultsAndCuts()
+	w.played = nil
 	for _, p := range s.Cut {
 		w.cut[pair{p[0], p[1]}] = true
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
@@ -125,7 +126,7 @@ func TestCausesInATrace(t *testing.T) {
 func TestSelect(t *testing.T) {
 	trace := disaster(t).Trace()
 	got := trace.Select(clustertest.Match{What: string(link.Failover), Cluster: "west", Topic: "orders"})
-	if len(got) != 1 || got[0].Actor != "client" || got[0].Link != "dr" || len(trace.Select(clustertest.Match{What: string(link.Promote)})) != 0 {
+	if len(got) != 1 || got[0].Actor != "test" || got[0].Link != "dr" || len(trace.Select(clustertest.Match{What: string(link.Promote)})) != 0 {
 		t.Errorf("got %v", got)
 	}
 }
@@ -242,5 +243,31 @@ func TestSelectFindsAFailoverBeforeManyReversals(t *testing.T) {
 
 	if got := len(w.Trace().Select(clustertest.Match{What: "failover"})); got != 1 {
 		t.Errorf("Select finds %d failovers, want 1", got)
+	}
+}
+
+func TestARequestHasItsActorAndTheStatusAfterwards(t *testing.T) {
+	w := clustertest.NewT(t, "east", "west")
+	w.Link("dr", "east", "west", "link.mode", "DESTINATION", "cluster.link.prefix", "east.")
+	w.CreateTopic("east", "orders", 1)
+	w.Mirror("west", "dr", "orders")
+	w.Alter("west", "dr", "east.orders", link.Pause)
+	w.SetLinkConfig("west", "dr", "cluster.link.paused", "true")
+	for _, call := range []store.Call{
+		{Operation: link.OpAlterConfigs, Link: "dr", Body: []byte(`{"data":[{"name":"cluster.link.paused","value":"false"}]}`)},
+		{Operation: link.Operation(link.Resume), Link: "dr", Body: []byte(`{"mirror_topic_names":["east.orders","none"]}`)},
+		{Operation: link.OpGetLink, Link: "none"},
+		{Operation: link.OpListLinks},
+	} {
+		w.Cluster("west").Do(t.Context(), call)
+	}
+
+	var got []string
+	for _, a := range w.Trace().Select(clustertest.Match{What: clustertest.Request}) {
+		got = append(got, a.Actor+" "+a.Status)
+	}
+	want := []string{"test ACTIVE", "test ACTIVE", "test PAUSED", "test PAUSED", "client ACTIVE", "client ACTIVE", "client ABSENT", "client ABSENT", "client "}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the requests %q, want %q", got, want)
 	}
 }

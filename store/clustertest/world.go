@@ -70,6 +70,8 @@ type World struct {
 	// returned.
 	player       *player
 	firstMoveErr error
+	// played are the moves of the last history that have taken effect.
+	played History
 	// actions are the latest actions; at least the last kept ones stay recorded.
 	actions []Action
 	kept    int
