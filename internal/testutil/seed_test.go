@@ -54,7 +54,7 @@ func TestPropertiesAreSeeded(t *testing.T) {
 
 		source, err := fs.ReadFile(files, name)
 		dir := path.Dir(name)
-		drawing[dir] = drawing[dir] || containsAny(source, "rapid.Check(", "rapid.MakeCheck(", "kvtest.Run(", "storetest.Run(", "servertest.Run(")
+		drawing[dir] = drawing[dir] || containsAny(source, "rapid.Check(", "rapid.MakeCheck(", "kvtest.Run(", "storetest.Run(", "storetest.CheckClient(", "servertest.Run(")
 		seeded[dir] = seeded[dir] || containsAny(source, "testutil.Setup()", "testutil.Fix()", `"rapid.seed"`)
 		return err
 	})
