@@ -148,7 +148,7 @@ func TestTruncationIsTold(t *testing.T) {
 		byPartition bool
 		want        string
 	}{
-		{[]int64{5, 4}, true, "2 [{0 5 2} {1 3 0}]"},
+		{[]int64{5, 4}, true, "2 [{0 5 2 false} {1 3 0 false}]"},
 		{[]int64{5, 4}, false, "2 []"},
 		{[]int64{5}, true, "unknown []"},
 		{nil, true, "unknown []"},
@@ -224,7 +224,7 @@ func TestTruncationIsCountedIfTheHostCutsBeforeTheAnswer(t *testing.T) {
 	}
 
 	m, err := c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)
-	if got, want := fmt.Sprint(m.Truncated), "[{0 5 2} {1 3 0}]"; err != nil || got != want {
+	if got, want := fmt.Sprint(m.Truncated), "[{0 5 2 false} {1 3 0 false}]"; err != nil || got != want {
 		t.Errorf("the restore cuts %s, want %s; %v", got, want, err)
 	}
 }

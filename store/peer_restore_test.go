@@ -63,7 +63,7 @@ func TestRestoreThatCannotWorkTruncatesNothing(t *testing.T) {
 	// As the message says. The source has copied nothing from the new partition.
 	w.SetPartitions("b", "T", 3)
 	result, err := w.Cluster("a").AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)
-	if got, want := fmt.Sprint(result.Truncated), "[{0 3 4} {1 3 4} {2 0 2}]"; err != nil || got != want {
+	if got, want := fmt.Sprint(result.Truncated), "[{0 3 4 false} {1 3 4 false} {2 0 2 false}]"; err != nil || got != want {
 		t.Errorf("the restore cuts %s, want %s; %v", got, want, err)
 	}
 	wantRestored(t, w)

@@ -52,7 +52,8 @@ type TopicInfo struct {
 	// usually copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
 	WasCompacted bool
 	// Retention is nil if it is unknown. Unless both clusters set it, the dry run of a restore does not count the old
-	// records that the restored topic loses to a shorter retention of its new source.
+	// records that the restored topic loses to a shorter retention of its new source, and a reversal that shortens a
+	// retention is not rejected.
 	Retention *Retention
 }
 

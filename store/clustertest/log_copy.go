@@ -25,7 +25,6 @@ import (
 func (t *topic) describeLog(info *store.TopicInfo) {
 	info.StartOffsets, info.StableOffsets = make([]int64, len(t.Partitions)), make([]int64, len(t.Partitions))
 	info.Compacted, info.TombstoneRetention = t.hasPolicy("compact"), t.duration("delete.retention.ms")
-	info.Retention = t.retention()
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		info.StartOffsets[i], info.StableOffsets[i] = p.Start, p.stable()

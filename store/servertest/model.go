@@ -174,8 +174,7 @@ func (m *model) mayAutoCreateCycle(at thing) bool {
 
 // hasSource reports whether the other cluster has a topic with the name of a mirror topic's source.
 func (m *model) hasSource(at thing) bool {
-	other := m.opts.Clusters[1-slices.Index(m.opts.Clusters[:], at.cluster)]
-	return m.world.EndOffsets(other, m.mirrors[at].SourceTopic) != nil
+	return m.world.EndOffsets(m.opts.other(at.cluster), m.mirrors[at].SourceTopic) != nil
 }
 
 // Do implements [System].

@@ -72,15 +72,18 @@ func TestFailbacksDoNoHarm(t *testing.T) {
 	}
 }
 
-// The guide and the first lines of the script warn of this.
-func TestConsumersGoBackWithoutTheSyncOnEast(t *testing.T) {
+// The guide and the first lines of the script ask for that sync, because Confluent's service is not known to reject this.
+func TestStage2IsRejectedWithoutTheSyncOnEast(t *testing.T) {
 	f := afterAnOutage(t, 1)
-	f.must(f.guide.count + f.restore + f.reverse)
-	f.control("advance", "by", "5m")
-	for _, cluster := range []string{east, west} {
-		if got := f.offset(cluster, "t0"); got >= f.committed["t0"] {
-			t.Errorf("the group is at %d on %s, although no link has copied its offset %d", got, cluster, f.committed["t0"])
-		}
+	if !f.count(f.guide.count, east) || f.follow(f.restore) != 0 {
+		t.Fatal("stage 1 fails")
+	}
+	f.says(f.reverse, 1, "would set its consumers back", "consumer.offset.sync.enable=true")
+
+	f.syncOffsets(east)
+	f.must(f.reverse)
+	for _, topic := range f.topics {
+		f.judge(topic)
 	}
 	if header, _, _ := strings.Cut(f.file("failback.sh"), "\n(set"); !strings.Contains(header, "only if the link on lkc-east syncs their offsets") {
 		t.Errorf("no word on offsets in\n%s", header)

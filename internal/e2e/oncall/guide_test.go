@@ -173,6 +173,7 @@ func TestGuideLetsTheRecordsDecide(t *testing.T) {
 	p.produce(east, "orders", 200_000)
 	p.control("settle")
 	p.must(g.failover)
+	p.produce(east, "orders", 1) // without a record to cut, the restore would keep the topic
 	p.control("fetch-max", "n", "1000")
 	p.must(g.count + g.restore)
 	p.control("cut", "from", east, "to", west)
