@@ -84,7 +84,7 @@ type TaskReport struct {
 	// Event is fsm.EventTaskError or fsm.EventTaskRecover.
 	Event fsm.Event
 	// Error and Message are for fsm.EventTaskError. All readers of the link can see the
-	// message, so it must not contain a secret; it is cut off after 1000 bytes.
+	// message. The link's secrets are removed from it, and it is cut off after 1000 bytes.
 	Error   link.TaskErrorCode
 	Message string
 }
@@ -103,9 +103,9 @@ func (c *Cluster) ReportTask(ctx context.Context, linkName string, report TaskRe
 	if report.Error == link.TaskConsumerGroupInUse {
 		facts = fsm.GroupActive
 	}
-	report.Message = cut(report.Message)
 	return c.changeLink(ctx, linkName, report.Event, opts, func(r *linkRecord) error {
-		next, verdict := fsm.StepTask(r.Tasks[at], report.Event, facts, report.Error, report.Message)
+		known, _ := c.knownSecrets(ctx, r) // the server has got no secret that this process can't open
+		next, verdict := fsm.StepTask(r.Tasks[at], report.Event, facts, report.Error, cut(known.HideInText(report.Message)))
 		r.Tasks[at], r.failing[at] = next, valueOrZero(opts).failing
 		return verdict.Err(fsm.Task(), report.Event)
 	})

@@ -40,7 +40,7 @@ func TestMarshalledRequestsAreRejected(t *testing.T) {
 		"a link":            {link.OpCreateLink, link.NewCreateRequest(withLogin(annsLogin, "bootstrap.servers", "east.example.com:9092")...)},
 		"a new login":       {link.OpAlterConfigs, link.NewAlterConfigsRequest(link.SetConfig("sasl.jaas.config", annsLogin+" "))},
 		"an unknown key":    {link.OpAlterConfigs, link.NewAlterConfigsRequest(link.SetConfig("vendor.token", "blue-horse"))},
-		"a login in a URL":  {link.OpAlterConfigs, link.NewAlterConfigsRequest(link.SetConfig("sasl.oauthbearer.token.endpoint.url", "https://ann:blue@idp.example.com/t"))},
+		"a query in a URL":  {link.OpAlterConfigs, link.NewAlterConfigsRequest(link.SetConfig("sasl.oauthbearer.token.endpoint.url", "https://idp.example.com/t?tenant=blue"))},
 		"a topic's configs": {link.OpCreateMirror, &link.CreateMirrorRequest{SourceTopicName: "bills", Configs: []link.Config{link.NewConfig("segment.ms", "600000")}}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/internal/secrets"
 )
 
 // hiddenErrors collects the errors of one request that its client sees as 500, and so without their cause. The zero value
@@ -57,41 +57,6 @@ func (c *Cluster) logHidden(ctx context.Context, call *Call, h *hiddenErrors) {
 		c.opts.Logger.LogAttrs(ctx, slog.LevelError, "a request has failed with an internal error",
 			slog.String("cluster", c.id), slog.String("operation", string(call.Operation)),
 			slog.String("link", escapeInvisible(clip(linkName))), slog.String("topic", escapeInvisible(e.topic)),
-			slog.Int("count", e.count), slog.String("error", withoutLogins(e.text)))
+			slog.Int("count", e.count), slog.String("error", secrets.HideLoginsInText(e.text)))
 	}
-}
-
-// withoutLogins returns the text of a server's error without the logins of addresses, and values such as password=….
-func withoutLogins(text string) string {
-	return jaasOption.ReplaceAllStringFunc(userinfo.HideAddresses(text), func(option string) string {
-		if userinfo.NamesSecret(option) {
-			return userinfo.Redacted
-		}
-		return option
-	})
-}
-
-// redactedError is an error whose text had secrets.
-type redactedError struct {
-	text string
-	err  error
-}
-
-func (e *redactedError) Error() string { return e.text }
-
-func (e *redactedError) Unwrap() error { return e.err }
-
-// withoutSecrets returns an error of the backend without the secrets of configs, because it may quote what it was to store.
-func withoutSecrets(err error, configs []link.Config) error {
-	const shortest = 4 // a shorter value is a part of too many other words
-	text := err.Error()
-	for _, secret := range secretTexts(configs) {
-		if len(secret) >= shortest {
-			text = strings.ReplaceAll(text, secret, userinfo.Redacted)
-		}
-	}
-	if text == err.Error() {
-		return err
-	}
-	return &redactedError{text, err}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
 	"github.com/clusterlink-go/clusterlink/store/internal/pacing"
+	"github.com/clusterlink-go/clusterlink/store/internal/secrets"
 )
 
 // With [Options].StartWithoutKeys, a cluster works while keys are missing. It remembers them, so that it can show them,
@@ -120,7 +121,7 @@ func (s hostSeam) KeyOutage() (since time.Time, err error) {
 		if err == nil || missing[id].since.Before(since) {
 			since = missing[id].since
 		}
-		err = errors.Join(err, missing[id].err)
+		err = errors.Join(err, secrets.HideLoginsIn(missing[id].err))
 	}
 	return since, err
 }

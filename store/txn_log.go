@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -126,11 +125,9 @@ func (c *Cluster) linesOfLink(ctx context.Context, before, after *linkRecord) (l
 // causeOfTask returns the code and the message of a task's error, without the secrets of its link. It does not wait for
 // the keyring, and returns only the code if it can't open those secrets.
 func (c *Cluster) causeOfTask(ctx context.Context, l *linkRecord, t fsm.TaskStatus) string {
-	cacheOnly, cancel := context.WithCancel(ctx)
-	cancel()
-	configs, err := c.openTrusted(cacheOnly, l)
+	known, err := c.knownSecrets(ctx, l)
 	if err != nil || t.Message == "" {
 		return string(t.Error)
 	}
-	return string(t.Error) + ": " + withoutSecrets(errors.New(t.Message), configs).Error()
+	return string(t.Error) + ": " + known.HideInText(t.Message)
 }

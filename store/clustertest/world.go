@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -167,6 +168,7 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 		return nil, err
 	}
 	n.store = c
+	seam.Of(c).RejectSecretURLs()
 	if err := n.refresh(context.Background()); err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 func stillReader(t *testing.T) *linkReader {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	all := &linkReaders{ctx: ended, logger: slog.New(slog.DiscardHandler), withoutSecrets: func(err error, _ *store.Link) error { return err }}
+	all := &linkReaders{ctx: ended, logger: slog.New(slog.DiscardHandler)}
 	return &linkReader{
 		all: all, ctx: t.Context(), cancel: func() {},
 		began: time.Now(), link: &store.Link{}, feeds: map[*feed]struct{}{}, brokers: map[int32]*brokerQueues{},

@@ -12,6 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
+	"github.com/clusterlink-go/clusterlink/store/internal/secrets"
 )
 
 // ErrThrottled is the cause for [Job.ExplainDelay] if a quota of the source slows the copy down.
@@ -24,16 +25,26 @@ var ErrThrottled = errors.New("host: the source throttles the link")
 // Without a cause, the API shows after 30 seconds that a partition has a lag and does not advance. After a minute that
 // is a failure in [Status], unless the partition waits for an open transaction.
 func (j *Job) ExplainDelay(partition int, cause error) {
-	if j.duty != nil {
-		j.note(condition.Delayed{{Partition: partition, Cause: causeOfDelay(cause)}})
+	if j.duty == nil {
+		return
 	}
+
+	delay := condition.Cause{}
+	if cause != nil {
+		delay = causeOfDelay(cause, secrets.Of(j.duty.link.Configs))
+	}
+	j.note(condition.Delayed{{Partition: partition, Cause: delay}})
 }
 
-func causeOfDelay(err error) condition.Cause {
-	if err == nil || errors.Is(err, ErrThrottled) {
-		return condition.Cause{Err: err}
+// causeOfDelay returns a cause without the secrets of its link.
+func causeOfDelay(err error, known secrets.Set) condition.Cause {
+	if errors.Is(err, ErrThrottled) {
+		return condition.Cause{Err: known.HideIn(err)}
 	}
-	return condition.Cause{Err: err, Reason: reasonOfDelay(err)}
+
+	reason := reasonOfDelay(err)
+	reason.Text = known.HideInText(reason.Text)
+	return condition.Cause{Err: known.HideIn(err), Reason: reason}
 }
 
 // reasonOfDelay returns what the API may show of a cause. Only the text of a [Stalled] error is meant for users.

@@ -102,12 +102,16 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-// TestRecordHidesLogins: an ordinary config can have a password in its address, which answers show.
+// TestRecordHidesLogins: an ordinary config can have a password in its address, which the answers of other servers show.
 func TestRecordHidesLogins(t *testing.T) {
-	w := clustertest.NewT(t, "east", "west")
-	var text bytes.Buffer
-	do := trace.Record(&text, w.Cluster("east").Do)
 	const key, value = "sasl.oauthbearer.token.endpoint.url", "https://link:hush@idp.example.com/t"
+	var text bytes.Buffer
+	do := trace.Record(&text, func(_ context.Context, call store.Call) store.Reply {
+		if call.Operation == link.OpCreateLink {
+			return store.Reply{Status: 201}
+		}
+		return store.Reply{Status: 200, Body: []byte(`{"name":"` + key + `","value":"` + value + `"}`)}
+	})
 	create := store.Call{Operation: link.OpCreateLink, Cluster: "east", Query: map[string][]string{"link_name": {"L"}}}
 	create.Body = []byte(`{"source_cluster_id":"west","configs":[{"name":"bootstrap.servers","value":"west.example.com:9092"},{"name":"` + key + `","value":"` + value + `"}]}`)
 	do(context.Background(), create)
