@@ -32,7 +32,7 @@ type Policy struct {
 	// topic. Otherwise that is a no-op.
 	RepeatIsError bool
 	// AwaitFence means that hosts report [EventFenced], so that steps which are unsafe
-	// before the fence wait for it. Package store sets it if its Options.Host is set.
+	// before the fence wait for it. Package store always sets it.
 	AwaitFence bool
 	// Strict allows pause, resume, promote and failover only where Terraform's provider
 	// does: in ACTIVE and PAUSED, and never a repeat.

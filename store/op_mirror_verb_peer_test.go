@@ -86,6 +86,7 @@ func restoring(t *testing.T) (*store.Cluster, *faultkv.Backend, *fake.Peer) {
 	if _, err := c.AlterMirror(t.Context(), "L", "T0", link.TruncateAndRestore, nil); err != nil {
 		t.Fatal(err)
 	}
+	matches(t, second(seam.Of(c).Report(t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)), nil)
 	return c, disk, f
 }
 
@@ -129,6 +130,7 @@ func TestOffsetsAreAskedAnew(t *testing.T) {
 		if _, err := c.AlterMirror(t.Context(), "L", "T0", link.TruncateAndRestore, nil); err != nil {
 			t.Error(err)
 		}
+		matches(t, second(seam.Of(c).Report(t.Context(), "L", "T0", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)), nil)
 	})
 	for i, want := range []link.MirrorStatus{link.MirrorPendingSetupForRestore, link.MirrorPendingRestore} {
 		if err := seam.Of(c).Deliver(t.Context(), find, nil); err != nil {

@@ -32,13 +32,11 @@ func TestPeerWaitsForTheFence(t *testing.T) {
 			}
 		}
 		for sequence := uint32(1); sequence < 4; sequence++ {
-			if host != "" {
-				ask(fsm.EventPeerReverse, sequence, "")
-				ask(fsm.EventPeerReverse, sequence, "")
-				for range 2 {
-					if _, err := seam.Of(c).Report(ctx, "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced}, nil); err != nil {
-						t.Fatal(err)
-					}
+			ask(fsm.EventPeerReverse, sequence, "")
+			ask(fsm.EventPeerReverse, sequence, "")
+			for range 2 {
+				if _, err := seam.Of(c).Report(ctx, "dr", "orders", fsm.MirrorEvent{Name: fsm.EventFenced}, nil); err != nil {
+					t.Fatal(err)
 				}
 			}
 			ask(fsm.EventPeerReverse, sequence, link.MirrorPendingMirror)

@@ -202,8 +202,17 @@ func (s *scripted) makeRestoring() {
 
 // fenceAndFindOffsets continues a restore up to its truncation.
 func (s *scripted) fenceAndFindOffsets() {
-	wantErrorIs(s.t, s.seam().Done(s.t.Context(), new(s.duty(fsm.Fence)), fsm.MirrorEvent{Name: fsm.EventFenced}), nil)
+	s.must(s.cluster.Done(s.t.Context(), s.duty(fsm.Fence), fsm.MirrorEvent{Name: fsm.EventFenced}))
 	wantErrorIs(s.t, s.deliver(fsm.FindTruncationOffsets), nil)
+}
+
+// exportAndEmpty returns an export, and restarts the process on an empty store.
+func (s *scripted) exportAndEmpty() string {
+	var document strings.Builder
+	wantErrorIs(s.t, s.cluster.Export(s.t.Context(), &document, nil), nil)
+	s.backend.SetInner(newBackend())
+	s.restart(func(*store.Options) {})
+	return document.String()
 }
 
 // startWork follows a loop of the work until the test ends.

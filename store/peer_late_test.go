@@ -32,6 +32,12 @@ func (w *world) reverse() {
 	}
 }
 
+// reportFence reports that the brokers of c reject the producers of T.
+func (w *world) reportFence(c *store.Cluster) {
+	w.t.Helper()
+	w.must(second(seam.Of(c).Report(w.t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)))
+}
+
 // outlast lets the time pass for which a fenced topic takes a peer that knows nothing
 // of the reverse to be behind.
 func (w *world) outlast() {
@@ -50,6 +56,7 @@ func TestAnotherStopIsOnlyAcknowledged(t *testing.T) {
 	w := pair(t)
 	_, err := w.b.Inbound(t.Context(), w.late(fsm.EventPeerReverse, 1))
 	w.must(err)
+	w.reportFence(w.b)
 	for _, sequence := range []uint32{0, 2, 7} {
 		reply, err := w.b.Inbound(t.Context(), w.late(fsm.EventPeerStopped, sequence))
 		w.must(err)

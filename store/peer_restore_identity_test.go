@@ -84,13 +84,13 @@ func TestARestoreWaitsIfItsTopicsChangeAfterTheRequest(t *testing.T) {
 }
 
 // The log ends at 9 at the request, and at 10 at the fence.
-func TestAResumedRestoreTruncatesOnlyTheFencedLog(t *testing.T) {
+func TestAResumedRestoreRemovesNoRecord(t *testing.T) {
 	for name, c := range map[string]struct {
 		now        store.TopicInfo
 		may, warns bool
 	}{
-		"the fenced log":             {store.TopicInfo{Exists: true, ID: "here", EndOffsets: []int64{10}}, true, true},
-		"unknown ends":               {store.TopicInfo{Exists: true, ID: "here"}, true, true},
+		"the fenced log":             {store.TopicInfo{Exists: true, ID: "here", EndOffsets: []int64{10}}, false, true},
+		"unknown ends":               {store.TopicInfo{Exists: true, ID: "here"}, false, true},
 		"already truncated":          {store.TopicInfo{Exists: true, ID: "new", EndOffsets: []int64{5}}, true, false},
 		"no log":                     {store.TopicInfo{}, true, false},
 		"another id":                 {store.TopicInfo{Exists: true, ID: "new", EndOffsets: []int64{10}}, false, true},
@@ -117,6 +117,7 @@ func TestAStoppedTopicCountsAsReplacedOnlyWithEvidence(t *testing.T) {
 	for name, prepare := range map[string]func(*scripted){
 		"not without a stored id": func(s *scripted) {
 			s.makeFailingOver()
+			s.local.ID = ""
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{9}}))
 		},
 		"not before its stop": func(s *scripted) {

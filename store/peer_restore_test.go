@@ -78,6 +78,7 @@ func TestRestoreWaitsIfPartitionsAreAddedAfterTheVerb(t *testing.T) {
 	c, _ := standalone(t, store.Options{Topics: topics}, peer)
 	matches(t, second(c.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 	matches(t, second(c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)), nil)
+	matches(t, second(seam.Of(c).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)), nil)
 
 	findOffsets := func(want string) {
 		t.Helper()
@@ -102,6 +103,7 @@ func TestRestoreCopiesALogAgainThatWasCompacted(t *testing.T) {
 	c, _ := standalone(t, store.Options{Topics: topics}, peer)
 	matches(t, second(c.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 	matches(t, second(c.AlterMirror(t.Context(), "L", "T", link.TruncateAndRestore, nil)), nil)
+	matches(t, second(seam.Of(c).Report(t.Context(), "L", "T", fsm.MirrorEvent{Name: fsm.EventFenced}, nil)), nil)
 	matches(t, seam.Of(c).Deliver(t.Context(), store.Duty{Duty: fsm.Duty{Kind: fsm.FindTruncationOffsets}, Link: "L", Topic: "T"}, nil), nil)
 
 	m, err := c.GetMirror(t.Context(), "L", "T")

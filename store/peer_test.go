@@ -152,6 +152,8 @@ func TestLateReverseIsUndone(t *testing.T) {
 	l, err := w.a.GetLink(t.Context(), "L")
 	w.must(err)
 	late := store.PeerRequest{LinkID: l.ID, Topic: "T", Event: fsm.EventPeerReverse, Sequence: 1}
+	w.must(second(w.b.Inbound(t.Context(), late)))
+	w.reportFence(w.b)
 	reply, err := w.b.Inbound(t.Context(), late)
 	w.must(err)
 	if reply.Status != link.MirrorPendingMirror || reply.Sequence != 1 {

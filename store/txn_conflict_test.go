@@ -216,6 +216,8 @@ func TestIntrusionIntoDeliver(t *testing.T) {
 	_, err = c.AlterMirror(t.Context(), "L", "T", link.ReverseAndStart, nil)
 	w.must(err)
 	d := w.duty(c, fsm.AskPeerToReverse)
+	matches(t, seam.Of(c).Deliver(t.Context(), d, nil), store.ErrNotYet)
+	w.reportFence(w.b)
 	disk.Once(faultkv.Commit, "", func() {
 		_, err := c.AlterMirror(t.Context(), "L", "T", link.Failover, nil)
 		w.must(err)

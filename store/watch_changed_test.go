@@ -54,7 +54,7 @@ func TestChangedIsTheWatch(t *testing.T) {
 	w.must(err)
 	_, err = seam.Of(c).Report(ctx, "L", "T", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	w.must(err)
-	w.must(seam.Of(c).TopicDeleted(ctx, "U"))
+	w.must(w.sim.DeleteTopic(ctx, "a", "U"))
 	w.must(c.DeleteLink(ctx, "L", nil))
 	_, err = c.CreateLink(ctx, "M", fromB(), nil)
 	w.must(err)

@@ -10,40 +10,35 @@ import (
 
 func withoutHostName(o *store.Options) { o.Host = "" }
 
-func TestOnlyALoneNamelessProcessAssumesAFence(t *testing.T) {
-	for name, c := range map[string]struct {
-		host       string
-		othersWork bool
-		want       link.MirrorStatus
-	}{
-		"nameless and alone":     {"", false, link.MirrorActive},
-		"nameless beside a host": {"", true, link.MirrorPendingMirror},
-		"with a name":            {"host-2", false, link.MirrorPendingMirror},
-	} {
-		runScripted(t, name, func(t *testing.T, s *scripted) {
+func TestEachProcessAwaitsTheFence(t *testing.T) {
+	for name, edit := range map[string]func(*store.Options){"with a name": func(*store.Options) {}, "without a name": withoutHostName} {
+		runScripted(t, "a reversal, "+name, func(t *testing.T, s *scripted) {
+			s.restart(edit)
 			s.makeRestorable()
 			s.peer.Topic.Sequence = 2 // a failover, so the logs must be compared after the fence
-			s.must(s.receive(store.PeerRequest{Event: fsm.EventPeerReverse, Sequence: 1}))
-			if c.othersWork {
-				s.startWork(s.seam().Work(t.Context(), nil))
-			}
-			s.restart(func(o *store.Options) { o.Host = c.host })
+			reply, err := s.receive(store.PeerRequest{Event: fsm.EventPeerReverse, Sequence: 1})
+			s.must(reply, err)
+			wantValue(t, "the status in the reply", reply.Status, "")
 
-			duty := s.duty(fsm.WaitForPeer)
-			duty.Facts = fsm.LocalPrefixOfPeer
-			wantErrorIs(t, s.seam().Deliver(t.Context(), duty, nil), nil)
-			wantValue(t, "status", s.mirror().Status, c.want)
+			statusAfterAsking := func() link.MirrorStatus {
+				duty := s.duty(fsm.WaitForPeer)
+				duty.Facts = fsm.LocalPrefixOfPeer
+				wantErrorIs(t, s.seam().Deliver(t.Context(), duty, nil), nil)
+				return s.mirror().Status
+			}
+			wantValue(t, "status before the fence", statusAfterAsking(), link.MirrorPendingMirror)
+			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
+			wantValue(t, "status after the fence", statusAfterAsking(), link.MirrorActive)
+		})
+		runScripted(t, "a restore, "+name, func(t *testing.T, s *scripted) {
+			s.restart(edit)
+			s.makeRestoring()
+			wantErrorIs(t, s.deliver(fsm.FindTruncationOffsets), nil)
+			wantValue(t, "status before the fence", s.mirror().Status, link.MirrorPendingSetupForRestore)
+			s.fenceAndFindOffsets()
+			wantValue(t, "status after the fence", s.mirror().Status, link.MirrorPendingRestore)
 		})
 	}
-}
-
-func TestANamelessProcessAwaitsTheFenceOfOtherHosts(t *testing.T) {
-	runScripted(t, "a restore", func(t *testing.T, s *scripted) {
-		s.startWork(s.seam().Work(t.Context(), nil))
-		s.restart(withoutHostName)
-		s.makeRestoring()
-		wantValue(t, "Unfenced", s.mirror().State.Unfenced, true)
-	})
 }
 
 func TestDeliverStoresWhatTheAnswerShows(t *testing.T) {

@@ -52,6 +52,7 @@ func reversing(w *world, opts store.Options) (*store.Cluster, *memstore.Store, *
 	w.must(err)
 	_, err = c.AlterMirror(w.t.Context(), "L", "T", link.ReverseAndStart, nil)
 	w.must(err)
+	peer.Topic.Status, peer.Topic.HighSequence = link.MirrorPendingMirror, 1
 	return c, b, peer
 }
 

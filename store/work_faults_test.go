@@ -610,8 +610,8 @@ func TestIdleHostsWriteNothing(t *testing.T) {
 	})
 }
 
-// A process without a name relies on the fences of hosts, also if they write no heartbeats.
-func TestNamelessProcessKnowsOfIdleHosts(t *testing.T) {
+// A process without a name relies on the fences of hosts, also while none is running.
+func TestANamelessProcessAssumesNoFence(t *testing.T) {
 	withAndWithoutLeases(t, func(t *testing.T, r *workRig) {
 		nameless := r.open(r.connect(), store.Options{})
 		request := link.NewCreateRequest("bootstrap.servers", "east:9092", "link.mode", "BIDIRECTIONAL")
@@ -633,8 +633,8 @@ func TestNamelessProcessKnowsOfIdleHosts(t *testing.T) {
 
 		loop.stop()
 		time.Sleep(time.Minute)
-		if !fencedAtOnce("third") {
-			t.Error("the fence is awaited, although no host is left")
+		if fencedAtOnce("third") {
+			t.Error("a topic counts as fenced, because no host is left")
 		}
 	})
 }

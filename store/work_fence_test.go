@@ -71,9 +71,12 @@ func (p bothEnds) dialer(to string) store.Dialer {
 	return dialFunc(func(store.Link) (store.Peer, error) { return p[to], nil })
 }
 
-func (p bothEnds) open(t *testing.T) {
+func (p bothEnds) open(t *testing.T) { p.openWith(t, nil) }
+
+// openWith gives each cluster its topics, which may be nil.
+func (p bothEnds) openWith(t *testing.T, topics map[string]store.Topics) {
 	for id, other := range map[string]string{"west": "east", "east": "west"} {
-		c, err := store.New(id, memstore.New(nil), &store.Options{Host: id + "-1", Dialer: p.dialer(other)})
+		c, err := store.New(id, memstore.New(nil), &store.Options{Host: id + "-1", Dialer: p.dialer(other), Topics: topics[id]})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -160,8 +163,9 @@ func do(ctx context.Context, c *store.Cluster, d store.Duty) error {
 // A host that was overtaken changes nothing in the store, whatever it calls.
 func TestOvertakenHostWrites(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := bothEnds{}
-		p.open(t)
+		p, log := bothEnds{}, &fake.Topics{}
+		p.openWith(t, map[string]store.Topics{"east": log})
+		log.Exists = true
 		ctx, c := t.Context(), p["east"]
 		if _, err := c.AlterMirror(ctx, "dr", "orders", link.ReverseAndStart, nil); err != nil {
 			t.Fatal(err)
@@ -197,7 +201,7 @@ func TestOvertakenHostWrites(t *testing.T) {
 		if after, err := c.GetLink(ctx, "dr"); err != nil || after.Revision != before.Revision {
 			t.Errorf("Deliver of an overtaken host has changed the link: %+v, %v", after.Tasks, err)
 		}
-		if err := seam.Of(c).TopicDeleted(ctx, old.Topic); err != nil { // as copy.go of the replicator does
+		if err := seam.Of(c).TopicDeleted(ctx, old.Topic); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := c.GetMirror(ctx, "dr", "orders"); err != nil {

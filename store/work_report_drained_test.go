@@ -59,13 +59,8 @@ func TestAFailoverStoresTheIDOfItsLog(t *testing.T) {
 			s.peer.Topic.ID = c.sourceID
 			s.makeFailingOver()
 			s.localErr = c.localErr
-			wantErrorIs(t, s.seam().Done(t.Context(), new(s.duty(fsm.StopLocally)), withOffsets), nil)
+			s.must(s.cluster.Done(t.Context(), s.duty(fsm.StopLocally), withOffsets))
 			wantValue(t, "TopicID", s.mirror().TopicID, c.want)
 		})
 	}
-	runScripted(t, "not if the caller may have the lock of the log", func(t *testing.T, s *scripted) {
-		s.makeFailingOver()
-		s.must(s.cluster.Done(t.Context(), s.duty(fsm.StopLocally), withOffsets))
-		wantValue(t, "TopicID", s.mirror().TopicID, "")
-	})
 }

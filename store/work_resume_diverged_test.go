@@ -10,14 +10,13 @@ import (
 )
 
 func TestADivergenceOutlasts(t *testing.T) {
-	confirm := func(o *store.Options) { o.ConfirmRestores = true }
 	for name, disturb := range map[string]func(*scripted){
-		"a restart": func(s *scripted) { s.restart(confirm) },
+		"a restart": func(s *scripted) { s.restart(func(*store.Options) {}) },
 		"an export and an import": func(s *scripted) {
 			var export bytes.Buffer
 			s.must(nil, s.cluster.Export(s.t.Context(), &export, nil))
 			s.backend.SetInner(newBackend())
-			s.restart(confirm)
+			s.restart(func(*store.Options) {})
 			s.must(nil, s.cluster.Import(s.t.Context(), &export))
 		},
 		"other reasons": func(s *scripted) {
@@ -35,7 +34,6 @@ func TestADivergenceOutlasts(t *testing.T) {
 		"a repeated request": func(s *scripted) { _, _ = s.alter(link.TruncateAndRestore) }, // it may be rejected
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.restart(confirm)
 			s.makeRestoring()
 			s.peer.Topic.EndOffsets = []int64{2} // the peer crashes, and loses records below its stop
 			s.fenceAndFindOffsets()

@@ -2,7 +2,6 @@ package store_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -51,22 +50,22 @@ func TestWorkSaysWhetherARestoreIsResumed(t *testing.T) {
 }
 
 func TestMayResumeBeforeTheOffsetsAreKnown(t *testing.T) {
-	for confirms, want := range map[bool]link.MirrorStatus{false: link.MirrorPendingSetupForRestore, true: link.MirrorFailed} {
-		runScripted(t, fmt.Sprint("ConfirmRestores=", confirms), func(t *testing.T, s *scripted) {
+	for name, edit := range map[string]func(*store.Options){"with a name": func(*store.Options) {}, "without a name": withoutHostName} {
+		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeRestoring()
 			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
-			s.restart(func(o *store.Options) { o.ConfirmRestores = confirms })
+			s.restart(edit)
 
 			may, err := s.seam().MayResume(t.Context(), s.duty(fsm.FindTruncationOffsets))
 			wantErrorIs(t, err, nil)
-			wantValue(t, "MayResume", may, !confirms)
-			wantValue(t, "status", s.mirror().Status, want)
+			wantValue(t, "MayResume", may, false)
+			wantValue(t, "status", s.mirror().Status, link.MirrorFailed)
 		})
 	}
 }
 
 func TestMayResumeNeedsTheEndOfEachPartition(t *testing.T) {
-	for end, want := range map[int64]error{9: nil, store.UnknownOffset: store.ErrNotYet} {
+	for end, want := range map[int64]error{5: nil, store.UnknownOffset: store.ErrNotYet} {
 		runScripted(t, fmt.Sprint("end=", end), func(t *testing.T, s *scripted) {
 			s.makeRestoring()
 			s.fenceAndFindOffsets()
@@ -79,31 +78,8 @@ func TestMayResumeNeedsTheEndOfEachPartition(t *testing.T) {
 	}
 }
 
-// The log has grown from 9 to 12 when the fence is reported.
-func TestALaterFenceDoesNotVouchForALaterLog(t *testing.T) {
-	for name, prepare := range map[string]func(*scripted){
-		"after an import": func(s *scripted) {
-			document := s.exportAndEmpty()
-			wantErrorIs(s.t, s.cluster.Import(s.t.Context(), strings.NewReader(document)), nil)
-		},
-		"a repeated report": func(s *scripted) { s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced, Offsets: []int64{9}})) },
-	} {
-		runScripted(t, name, func(t *testing.T, s *scripted) {
-			s.makeRestoring()
-			prepare(s)
-			s.local.EndOffsets = []int64{12}
-			s.must(s.report(fsm.MirrorEvent{Name: fsm.EventFenced}))
-			wantErrorIs(t, s.deliver(fsm.FindTruncationOffsets), nil)
-
-			s.must(s.seam().MayResume(t.Context(), s.duty(fsm.Truncate)))
-			wantValue(t, "status", s.mirror().Status, link.MirrorFailed)
-		})
-	}
-}
-
 func TestAnOutdatedDutyDoesNotStandForATruncation(t *testing.T) {
 	runScripted(t, "find-truncation-offsets", func(t *testing.T, s *scripted) {
-		s.restart(func(o *store.Options) { o.ConfirmRestores = true })
 		s.makeRestoring()
 		outdated := s.duty(fsm.FindTruncationOffsets)
 		s.fenceAndFindOffsets()

@@ -18,7 +18,7 @@ type lateDuty struct {
 }
 
 // fallAsleep lets the host of a mirror sleep in the middle of a duty: it has read the
-// state of the topic, and store.Cluster.Due has returned true. Another host begins to
+// state of the topic, and [seam.Store].Due has returned true. Another host begins to
 // work.
 func (s *stepper) fallAsleep(h *half, m *mirror, d store.Duty, effect faultEffect) {
 	s.w.mu.Lock()

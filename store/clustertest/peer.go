@@ -105,7 +105,7 @@ func (p *peer) PeerTopic(ctx context.Context, id link.ID, topic string) (store.P
 
 func (p *peer) Inbound(ctx context.Context, r store.PeerRequest) (store.PeerReply, error) {
 	a := Action{Topic: r.Topic, What: string(r.Event)}
-	reply, err := ask(ctx, p, &a, &r, func(ctx context.Context, n *node) (store.PeerReply, error) { return n.store.Inbound(ctx, r) })
+	reply, err := ask(ctx, p, &a, &r, func(ctx context.Context, n *node) (store.PeerReply, error) { return n.receive(ctx, r) })
 	if a.Cluster != "" { // the request was sent
 		p.w.noteMessage(&a, err)
 	}
@@ -155,7 +155,7 @@ func (w *World) deliver(ctx context.Context) error {
 		if err != nil {
 			continue // the request is lost
 		}
-		_, err = n.store.Inbound(ctx, l.request)
+		_, err = n.receive(ctx, l.request)
 		w.noteMessage(&Action{Cluster: to, From: l.peer.from, Link: l.peer.over.Name, Topic: l.request.Topic, What: string(l.request.Event), Detail: "late"}, err)
 		if errors.Is(err, store.ErrInvalidRequest) || errors.Is(err, store.ErrTopicExists) || ignoreExpected(err) == nil {
 			continue

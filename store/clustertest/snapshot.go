@@ -158,6 +158,7 @@ func (w *World) Restore(ctx context.Context, text []byte) error {
 	defer w.mu.Unlock()
 	for _, n := range nodes {
 		n.loadLinks(s.Clusters[n.id])
+		n.forgetRestoreRequests()
 	}
 	w.startRecording(w.kept)
 	return nil

@@ -5,7 +5,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Recovery says that hosts do what package store does about stores that have lost data, with ConfirmRestores: they
+// Recovery says that hosts do what package store does about stores that have lost data: they
 // interrupt restores, renew reverses and adopt sequence numbers. They may restart at any time. There is no consumer
 // group. With the zero Recovery none of that happens.
 type Recovery struct {

@@ -98,7 +98,7 @@ func repeatRestores(t *testing.T, want *expected, hs *hosts) {
 	}
 }
 
-// The fixture has what the checks above compare, and its restores go on with the option that they began with.
+// The fixture has what the checks above compare, and its interrupted restores can be repeated.
 func TestConfirmedRestores(t *testing.T) {
 	const version = "850c33f-restores"
 	want := readExpected(t, version)
@@ -109,7 +109,7 @@ func TestConfirmedRestores(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 
-	hs, err := open(openFile(t, filepath.Join(version, "clear.db")), want.Now, store.Options{ConfirmRestores: true})
+	hs, err := open(openFile(t, filepath.Join(version, "clear.db")), want.Now, store.Options{})
 	must(t, err)
 	repeatRestores(t, want, hs)
 }

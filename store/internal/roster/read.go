@@ -119,15 +119,6 @@ func (r *Roster) CountHosts(ctx context.Context) (int, error) {
 	return len(p.table.Hosts), nil
 }
 
-// AnyHostAlive reports whether a process is working as a host. The caller need not be one.
-func (r *Roster) AnyHostAlive(ctx context.Context) (bool, error) {
-	p, err := r.readPresence(ctx)
-	if err != nil {
-		return false, err
-	}
-	return r.anyAliveIn(ctx, p)
-}
-
 func (r *Roster) anyAliveIn(ctx context.Context, p *presence) (bool, error) {
 	alive, err := r.anyLeaseAlive(ctx, p)
 	if err != nil {

@@ -11,7 +11,11 @@ func TestAnyHostAlive(t *testing.T) {
 	wantAlive := func(observer *testHost, want bool, wantErr error) {
 		t := observer.t
 		t.Helper()
-		alive, err := observer.roster.AnyHostAlive(t.Context())
+		p, err := observer.roster.readPresence(t.Context())
+		alive := false
+		if err == nil {
+			alive, err = observer.roster.anyAliveIn(t.Context(), p)
+		}
 		wantError(t, err, wantErr)
 		wantEqual(t, "alive", alive, want)
 	}
