@@ -159,7 +159,7 @@ func TestBodies(t *testing.T) {
 func TestBodySuggestions(t *testing.T) {
 	for _, tt := range []struct{ kind, in, want string }{
 		{"alter", `{"configs":[]}`, `"data"`},
-		{"alter", `{"validateOnly":true}`, `"validate_only"`},
+		{"alter", `{"validateOnly":false}`, `"validate_only"`},
 		{"alter", `{"link_name":"x"}`, "path"},
 		{"alter", `{"data":[{"name":"a","op":"SET"}]}`, `"operation"`},
 		{"alter", `{"data":[{"key":"a","name":"a"}]}`, `"name"`},
@@ -169,10 +169,10 @@ func TestBodySuggestions(t *testing.T) {
 		{"mirror", `{"mirrorTopic":"x"}`, `"mirror_topic_name"`},
 		{"mirror", `{"replicas":1}`, `"replication_factor"`},
 		{"mirror", `{"topic_configs":[]}`, `"configs"`},
-		{"mirror", `{"validate_only":true}`, "always creates"},
+		{"mirror", `{"validate_only":false}`, "always creates"},
 		{"mirrors", `{"topics":[]}`, `"mirror_topic_names"`},
 		{"mirrors", `{"pattern":"x"}`, `"mirror_topic_name_pattern"`},
-		{"mirrors", `{"validate_only":true}`, "query"},
+		{"mirrors", `{"validate_only":false}`, "query"},
 		{"mirrors", `{"` + strings.Repeat("x", 100) + `":1}`, "no such member"},
 	} {
 		findings := bodyKinds()[tt.kind].decode([]byte(tt.in)).Findings()

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"unicode"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 )
 
 // members are the members that an object of a request may have.
@@ -12,7 +13,7 @@ type members struct {
 	object string // for messages; empty means the request
 	// names in the order of the specification.
 	names []string
-	// slips maps common wrong names, as foldMember returns them, to the right name, or
+	// slips maps common wrong names, as spelling.Fold returns them, to the right name, or
 	// to a clause about where the value belongs.
 	slips map[string]string
 	// shape shows an entry of a list.
@@ -113,10 +114,10 @@ func (m *members) suggest(name string) (detail, cure string) {
 	if _, key := keysByName[name]; key {
 		return none + fmt.Sprintf("; write the setting as {\"name\": %q, \"value\": …} in configs", name), ""
 	}
-	if len(name) > maxSuggestMember {
+	if len(name) > spelling.MaxName {
 		return none, ""
 	}
-	meant, slip := m.slips[foldMember(name)]
+	meant, slip := m.slips[spelling.Fold(name)]
 	if !slip {
 		meant = NearestName(name, m.names...)
 	}
@@ -133,33 +134,7 @@ func (m *members) suggest(name string) (detail, cure string) {
 	return none + fmt.Sprintf("; did you mean %q?", meant), "Rename it to " + meant + "."
 }
 
-// foldMember removes the differences between spellings of a name.
-func foldMember(name string) string {
-	return strings.Map(func(r rune) rune {
-		if strings.ContainsRune("_-. ", r) {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, name)
-}
-
-// maxSuggestMember is the length of the longest name for which one is suggested, in
-// bytes.
-const maxSuggestMember = 64
-
 // NearestName returns the entry of names that was probably misspelt as name. The two differ only in letter
 // case, "_", "-" and ".", or in at most two characters, in a short name only in one. The result is empty if
 // there is no such entry, or if name is longer than 64 bytes.
-func NearestName(name string, names ...string) string {
-	if len(name) > maxSuggestMember {
-		return ""
-	}
-	folded := make([]string, len(names))
-	for i, n := range names {
-		folded[i] = foldMember(n)
-	}
-	if i := nearest(foldMember(name), folded); i >= 0 {
-		return names[i]
-	}
-	return ""
-}
+func NearestName(name string, names ...string) string { return spelling.Nearest(name, names...) }

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 )
 
 // The wrong names are spelt as people write them. Each list is complete.
@@ -35,10 +37,10 @@ func TestOracleOfWrongMembers(t *testing.T) {
 		unlisted := maps.Clone(c.members.slips)
 		for want, names := range c.hints {
 			for name := range strings.FieldsSeq(names) {
-				if unlisted[foldMember(name)] == "" {
+				if unlisted[spelling.Fold(name)] == "" {
 					t.Errorf("%s in %s has no hint of its own", name, object)
 				}
-				delete(unlisted, foldMember(name))
+				delete(unlisted, spelling.Fold(name))
 				if got, _ := c.members.suggest(name); !strings.Contains(got, want) {
 					t.Errorf("%s in %s gets the hint %q, want %s", name, object, got, want)
 				}

@@ -1,6 +1,10 @@
 package link
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
+)
 
 // slipLists maps a key to common wrong names for it. It has only names for which a spelling check finds no key,
 // or a wrong one.
@@ -43,13 +47,6 @@ var slipLists = map[string]string{
 
 var slips = byName(slipLists)
 
-// A name shorter than shortName may have one edit, others maxDistance: with two edits,
-// short words look alike.
-const (
-	shortName   = 10
-	maxDistance = 2
-)
-
 // maxSuggestName is the length of the longest name for which a key is suggested, in bytes. The
 // longest key has 57.
 const maxSuggestName = 128
@@ -87,7 +84,7 @@ func SuggestKey(name string) (string, bool) {
 	if key, ok := cutShort(folded); ok {
 		return key, true
 	}
-	if i := nearest(folded, namesOfKeys); i >= 0 {
+	if i := spelling.IndexOfNearest(folded, namesOfKeys); i >= 0 {
 		return namesOfKeys[i], true
 	}
 	return "", false
@@ -120,7 +117,7 @@ func foldName(name string) string {
 // apart puts dots between words that are joined with capitals and have no other signs
 // between them. A short name stays as it is, because it may be anything.
 func apart(name string) string {
-	if len(name) < shortName || strings.ContainsAny(name, "._-") {
+	if len(name) < spelling.ShortName || strings.ContainsAny(name, "._-") {
 		return name
 	}
 	var b strings.Builder
@@ -131,56 +128,4 @@ func apart(name string) string {
 		b.WriteRune(r)
 	}
 	return strings.ToLower(b.String())
-}
-
-// nearest returns the index of the name that is nearest to another one, at most maxDistance edits
-// away, one for a short name. Of equally near ones the first wins; -1 means that none is near.
-func nearest(name string, names []string) int {
-	best, limit := -1, maxDistance
-	if len(name) < shortName {
-		limit = 1
-	}
-	for i := range names {
-		if d := editDistance(name, names[i], limit); d <= limit {
-			best, limit = i, d-1
-		}
-	}
-	return best
-}
-
-// editDistance returns how many bytes must be inserted, deleted, replaced or swapped with their
-// neighbour to turn a into b (optimal string alignment). It stops counting above limit.
-func editDistance(a, b string, limit int) int {
-	if len(a)-len(b) > limit || len(b)-len(a) > limit {
-		return limit + 1
-	}
-	var short [3 * 64]int // enough for most names
-	rows, n := short[:], len(b)+1
-	if 3*n > len(rows) {
-		rows = make([]int, 3*n)
-	}
-	before, last, row := rows[:n], rows[n:2*n], rows[2*n:3*n]
-	for j := range last {
-		last[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		row[0] = i
-		least := i
-		for j := 1; j <= len(b); j++ {
-			change := 1
-			if a[i-1] == b[j-1] {
-				change = 0
-			}
-			row[j] = min(last[j]+1, row[j-1]+1, last[j-1]+change)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				row[j] = min(row[j], before[j-2]+1)
-			}
-			least = min(least, row[j])
-		}
-		if least > limit {
-			return limit + 1
-		}
-		before, last, row = last, row, before
-	}
-	return last[len(b)]
 }

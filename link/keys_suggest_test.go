@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 )
 
 func TestSuggestKey(t *testing.T) {
@@ -77,41 +79,6 @@ func TestSlips(t *testing.T) {
 	}
 }
 
-// distance is a plain statement of what editDistance computes with a limit:
-// the full table, no shortcuts.
-func distance(a, b string) int {
-	d := make([][]int, len(a)+1)
-	for i := range d {
-		d[i] = make([]int, len(b)+1)
-		for j := range d[i] {
-			switch {
-			case i == 0 || j == 0:
-				d[i][j] = i + j
-			case a[i-1] == b[j-1]:
-				d[i][j] = d[i-1][j-1]
-			default:
-				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-1][j-1])
-			}
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				d[i][j] = min(d[i][j], d[i-2][j-2]+1)
-			}
-		}
-	}
-	return d[len(a)][len(b)]
-}
-
-func TestEditDistance(t *testing.T) {
-	word := rapid.StringOfN(rapid.SampledFrom([]rune("ab.")), 0, 8, -1)
-	rapid.Check(t, func(t *rapid.T) {
-		a, b, limit := word.Draw(t, "a"), word.Draw(t, "b"), rapid.IntRange(0, 3).Draw(t, "limit")
-		want := distance(a, b)
-		got := editDistance(a, b, limit)
-		if min(got, limit+1) != min(want, limit+1) {
-			t.Fatalf("editDistance(%q, %q, %d) = %d, want %d", a, b, limit, got, want)
-		}
-	})
-}
-
 // oneEdit inserts, deletes, replaces or swaps one character of a name.
 func oneEdit(t *rapid.T, name string) string {
 	c := string(rapid.SampledFrom([]rune("abcdefghijklmnopqrstuvwxyzABC.-_ 0123456789")).Draw(t, "character"))
@@ -144,7 +111,7 @@ func TestSuggestKeyOneEdit(t *testing.T) {
 		if meant, common := slips[foldName(edited)]; common && got == meant {
 			return
 		}
-		if !ok || (got != name && distance(foldName(strings.TrimSpace(edited)), got) > 1) {
+		if !ok || (got != name && spelling.Distance(foldName(strings.TrimSpace(edited)), got, 1) > 1) {
 			t.Fatalf("SuggestKey(%q) = %q, %v, want %q", edited, got, ok, name)
 		}
 		if again, _ := SuggestKey(edited); again != got {

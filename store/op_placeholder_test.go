@@ -82,7 +82,7 @@ func TestPlaceholdersAreRejected(t *testing.T) {
 		{"sasl.jaas.config", "YOUR_LOGIN", "jaas-malformed"},
 		{"consumer.offset.group.filters", "{{ filters }}", "filter-not-json"},
 		{"acl.sync.ms", "${file:/etc/link.properties:period}", ""},
-		{"cluster.link.paused", "${env:PAUSE}", ""},
+		{"cluster.link.paused", "${env:PAUSE}", "value-not-followed"},
 		{"sasl.jaas.config", "${securepass:/etc/secrets:login}", ""},
 		{"sasl.jaas.config", strings.Replace(annsLogin, "blue-horse", "$ecret<1>", 1), ""},
 		{"vendor.token", "${NOT_A_TEMPLATE}", ""},
@@ -105,7 +105,7 @@ func TestPlaceholdersAreRejected(t *testing.T) {
 					t.Errorf("%v, want %q", err, c.want)
 				}
 			}
-			if err := validate.Create(req, nil).Err(); err != nil {
+			if err := validate.Create(req, &validate.Options{Template: true}).Err(); err != nil {
 				t.Errorf("as a template: %v", err)
 			}
 		})
@@ -141,7 +141,7 @@ func TestValuesOfTopicConfigs(t *testing.T) {
 			if (c.want == "" && err != nil) || (c.want != "" && !errors.Is(err, &validate.Problem{Code: link.Code(c.want)})) {
 				t.Errorf("%v, want %q", err, c.want)
 			}
-			if err := validate.CreateMirror(nil, req, nil).Err(); err != nil {
+			if err := validate.CreateMirror(nil, req, &validate.Options{Template: true}).Err(); err != nil {
 				t.Errorf("as a template: %v", err)
 			}
 		})

@@ -46,7 +46,7 @@ func TestAlter(t *testing.T) {
 		{name: "unknown key that is set", current: saslCurrent("made.up.by.nobody", "1"), changes: []link.ConfigChange{link.DeleteConfig("made.up.by.nobody")}},
 		{name: "echo of the prefix", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("link.prefix", "a."), link.DeleteConfig("dest.cluster.id")}, want: []brief{{ruleReadOnlyKey.Code, "/data/0/name", "link.prefix"}, {ruleReadOnlyKey.Code, "/data/1/name", "dest.cluster.id"}}},
 		{name: "order", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("acl.sync.ms", "x"), link.SetConfig("", ""), link.SetConfig("consumer.offset.sync.ms", "y")}, want: []brief{{ruleNotNumber.Code, "/data/0/value", "acl.sync.ms"}, {ruleChangeNoName.Code, "/data/1/name", ""}, {ruleNotNumber.Code, "/data/2/value", "consumer.offset.sync.ms"}}},
-		{name: "placeholder", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("${KEY}", "x"), link.SetConfig("acl.sync.ms", "${MS}")}},
+		{name: "placeholder", opts: asTemplate, current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("${KEY}", "x"), link.SetConfig("acl.sync.ms", "${MS}")}},
 		{name: "operation in small letters", current: saslCurrent(), changes: []link.ConfigChange{{Name: "acl.sync.ms", Value: link.NewSecret("x"), Operation: "set"}}, want: []brief{{ruleChangeOperation.Code, "/data/0/operation", "acl.sync.ms"}, {ruleNotNumber.Code, "/data/0/value", "acl.sync.ms"}}},
 
 		{name: "old fault stays", current: saslCurrent("acl.sync.ms", "soon", "ssl.keystore.type", "PEM"), changes: []link.ConfigChange{link.SetConfig("consumer.offset.sync.ms", "40000")}},

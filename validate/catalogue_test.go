@@ -18,7 +18,7 @@ import (
 var update = flag.Bool("update", false, "add new codes to testdata/codes.golden")
 
 // inferredErrors are the errors that rest on this project's own reading: the
-// strict form of a body, and limits that must be somewhere.
+// strict form of a body, limits that must be somewhere, and requests that would do something other than what they ask for.
 var inferredErrors = map[link.Code]string{
 	codes.MalformedTooLong: "a limit of this library, which the decoder documents",
 	codes.MalformedTooMany: "a limit of this library, which the decoder documents",
@@ -31,6 +31,14 @@ var inferredErrors = map[link.Code]string{
 	ruleLinkName.Code:      "the refusal is documented, the grammar behind it is not",
 	codes.MalformedEmpty:   "there is nothing to check, so the answer can't be yes",
 	"link-id-malformed":    "the id must equal that of the other half, and every known id has this form",
+
+	codes.DryRunIgnored:     "the request would make the change that it asks not to make",
+	ruleCopiesExcluded.Code: "the link would copy what the request asks it to keep back",
+	ruleNotFollowed.Code:    "a server on this library would do something other than what the value says",
+	ruleKeySent.Code:        "the config would not be set, and its name can show a secret",
+	rulePrefixSent.Code:     "the link could never have a mirror topic",
+	ruleMirrorsBoth.Code:    "the verb could act on topics that were not meant",
+	ruleMirrorsNone.Code:    "the verb would act on no topic, or on topics that were not meant",
 
 	ruleChangeUndefinedSent.Code: "the effect is left open, so nothing can be checked, and this library's clusters reject it",
 

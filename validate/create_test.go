@@ -153,7 +153,7 @@ func TestKeyMaterialIsHidden(t *testing.T) {
 		"MIIDdzCCAl+gAwIBAgIEAgAAuTANBgkqhkiG9w0BAQUFADBaMQswCQYDVQQGEwJJ", "R9I4LtD/gdwyah617jzVEeBHRnDJELqYzmp",
 		"RTESMBAGA1UEChMJQmFsdGltb3JlMRMwEQYDVQQLEwpDeWJlclRydXN0MSIwIAYD", "Ksz9AgEC0w==", "AbCdEfGhIjKlMn01", "hunter2hunter2hunter2", "mirror.Of.Lisbon2024",
 	} {
-		problems := Create(link.NewCreateRequest(dest(name, "")...), nil)
+		problems := Create(link.NewCreateRequest(dest(name, "")...), asTemplate)
 		if codesOf(problems) != "unknown-key" {
 			t.Errorf("%s: %v", name, problems)
 			continue
@@ -163,7 +163,7 @@ func TestKeyMaterialIsHidden(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"sourceInitiatedThing", "bootstrap_servers_of_the_other_cluster", "KAFKA_HEAP_OPTS", "mirror.Of.Lisbon"} {
-		if p := Create(link.NewCreateRequest(dest(name, "x")...), nil); len(p) != 1 || p[0].Key != name {
+		if p := Create(link.NewCreateRequest(dest(name, "x")...), asTemplate); len(p) != 1 || p[0].Key != name {
 			t.Errorf("%s is not told: %v", name, p)
 		}
 	}
@@ -195,7 +195,7 @@ func TestBadInput(t *testing.T) {
 		{"filter that is not JSON", body("acl.filters", "all"), "filter-not-json", "/configs/1/value", SeverityError},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, problems := checkBody([]byte(c.body), nil)
+			_, problems := checkBody([]byte(c.body), asTemplate)
 			if !slices.ContainsFunc(problems, func(p Problem) bool {
 				return string(p.Code) == c.code && p.Pointer == c.pointer && p.Severity == c.severity && p.Message != ""
 			}) {

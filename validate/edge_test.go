@@ -292,7 +292,7 @@ func TestFindingEdges(t *testing.T) {
 		{"a placeholder in front", dest("auto.create.mirror.topics.enable", "true", filters, `${A}]`), ruleFilterNotJSON.Code, "", false},
 	} {
 		found := false
-		for _, p := range Create(link.NewCreateRequest(tc.pairs...), nil) {
+		for _, p := range Create(link.NewCreateRequest(tc.pairs...), asTemplate) {
 			found = found || p.Code == tc.code && strings.Contains(p.Message, tc.says)
 		}
 		if found != tc.want {

@@ -46,14 +46,14 @@ func TestFilterEntries(t *testing.T) {
 		`{"name":"a*"` + include: "filter-name-is-pattern", all + `,{"name":"a"` + include: "filter-redundant", all + "," + all: "filter-redundant", `{"name":"a"` + include + `,{"name":"a"` + include: "filter-redundant",
 		all + `,{"name":"a","patternType":"LITERAL","filterType":"EXCLUDE"}`: "", `{"name":"b"` + include + `,{"name":"a","patternType":"LITERAL","filterType":"EXCLUDE"}`: "filter-idle-exclude",
 		`{"name":"b"` + include + `,{"name":"a"` + include + `,{"name":"a","patternType":"PREFIXED","filterType":"EXCLUDE"}`: "filter-dead-include", `{"name":"a"` + include + `,{"name":"a","patternType":"LITERAL","filterType":"EXCLUDE"}`: "filter-selects-nothing",
-		`{"name":"a b"` + include: "filter-impossible-name", all + `,{"name":"a b"` + include: "filter-impossible-name", all + `,{"name":"a b","patternType":"LITERAL","filterType":"EXCLUDE"}`: "filter-impossible-name", `{"name":"__consumer_offsets"` + include: "filter-internal-topic", `{"name":"__share_group_state"` + include: "filter-internal-topic",
+		`{"name":"a b"` + include: "filter-impossible-name", all + `,{"name":"a b"` + include: "filter-impossible-name", all + `,{"name":"a b","patternType":"LITERAL","filterType":"EXCLUDE"}`: "filter-copies-excluded", `{"name":"__consumer_offsets"` + include: "filter-internal-topic", `{"name":"__share_group_state"` + include: "filter-internal-topic",
 		all + `,{"name":"__consumer_offsets","patternType":"LITERAL","filterType":"EXCLUDE"}`: "",
 		`{"name":"a","name":"b"` + include: "filter-member-twice", `{"name":"a","x":1` + include: "filter-unknown-member", `{"name":1` + include: "filter-wrong-type", `{"name":null` + include: "filter-wrong-type", `{"name":["a"]` + include: "filter-wrong-type", `1`: "filter-wrong-type", `null`: "filter-wrong-type",
 		`{"name":"a","patternType":"Literal","filterType":"Include"}`: "filter-letter-case filter-letter-case", `{"name":"a","patternType":"X","filterType":"INCLUDE"}`: "filter-unknown-value", `{"name":"a","patternType":"${x}","filterType":"INCLUDE"}`: "",
 		`{"patternType":"LITERAL","filterType":"INCLUDE"}`: "filter-incomplete", `{"name":"a","filterType":"INCLUDE"}`: "filter-incomplete", `{}`: "filter-incomplete filter-incomplete filter-incomplete",
 	} {
 		r := link.NewCreateRequest(dest("auto.create.mirror.topics.enable", "true", "auto.create.mirror.topics.filters", `{"topicFilters":[`+entries+`]}`)...)
-		problems := Create(r, nil)
+		problems := Create(r, asTemplate)
 		if got := unordered(codesOf(problems)); got != want {
 			t.Errorf("%s: %s, want %s", entries, got, want)
 		}
@@ -74,7 +74,7 @@ func TestFilterEntries(t *testing.T) {
 		acl(anyResource, `{"operation":"ANY","permissionType":"ANY","principal":"USER:a"}`): "acl-principal-type", acl(anyResource, `{"operation":"ANY","permissionType":"ANY","principal":"a"}`): "acl-principal-type", acl(anyResource, `{"operation":"ANY","permissionType":"ANY","principal":"${a}"}`): "", acl(anyResource, `{"operation":"ANY","permissionType":"ANY","host":"a"}`): "",
 	} {
 		r := link.NewCreateRequest(dest("acl.sync.enable", "true", "acl.filters", value)...)
-		if got := unordered(codesOf(Create(r, nil))); got != want {
+		if got := unordered(codesOf(Create(r, asTemplate))); got != want {
 			t.Errorf("%s: %s, want %s", value, got, want)
 		}
 	}

@@ -49,7 +49,7 @@ func TestFilters(t *testing.T) {
 		{"member misspelt in an entry", topics, `{"topicFilters":[{"name":"a","pattern_type":"LITERAL","filterType":"INCLUDE"}]}`, "filter-unknown-member"},
 		{"topic types on topics", topics, `{"topicFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE","topicTypes":["LOCAL_MIRROR"]}]}`, "filter-unknown-member"},
 		{"unknown topic type", groups, `{"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE","topicTypes":["MIRROR"]}]}`, "filter-unknown-value topic-types-one-way"},
-		{"glob", topics, `{"topicFilters":[` + all + `,{"name":"tmp*","patternType":"LITERAL","filterType":"EXCLUDE"}]}`, "filter-name-is-pattern"},
+		{"glob", topics, `{"topicFilters":[` + all + `,{"name":"tmp*","patternType":"LITERAL","filterType":"EXCLUDE"}]}`, "filter-copies-excluded"},
 		{"asterisk as a prefix", groups, `{"groupFilters":[{"name":"*","patternType":"PREFIXED","filterType":"INCLUDE"}]}`, "filter-name-is-pattern"},
 		{"only excludes", groups, `{"groupFilters":[{"name":"tmp","patternType":"PREFIXED","filterType":"EXCLUDE"}]}`, "filter-selects-nothing"},
 		{"all excluded", groups, `{"groupFilters":[` + all + `,{"name":"*","patternType":"LITERAL","filterType":"EXCLUDE"}]}`, "filter-selects-nothing"},
@@ -61,7 +61,7 @@ func TestFilters(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := link.NewCreateRequest(dest(enable[c.key], "true", c.key, c.value)...)
-			problems := Create(r, nil)
+			problems := Create(r, asTemplate)
 			if got := codesOf(problems); got != c.want {
 				t.Errorf("got %q, want %q: %v", got, c.want, problems)
 			}

@@ -41,9 +41,9 @@ func withCode(problems Problems, code link.Code) Problems {
 	return slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool { return p.Code != code })
 }
 
-func TestAValueThatIsNotFollowedGetsAWarning(t *testing.T) {
+func TestAValueThatIsNotFollowedIsAnError(t *testing.T) {
 	type row struct {
-		configs       []string // the last one gets the warning
+		configs       []string // the last one gets the error
 		message, hint string
 	}
 	rows := map[string]row{
@@ -53,6 +53,9 @@ func TestAValueThatIsNotFollowedGetsAWarning(t *testing.T) {
 		"list with a control":     {[]string{"topic.config.sync.include", "retention.ms\x01"}, "U+0001", "Remove the control"},
 		"start as a placeholder":  {[]string{"mirror.start.offset.spec", "${START}"}, "copy nothing", "Use earliest"},
 		"start with a control":    {[]string{"mirror.start.offset.spec", "\x00latest"}, "U+0000", "Remove the control"},
+		"start as another word":   {[]string{"mirror.start.offset.spec", "newest"}, "neither earliest, latest nor a timestamp", "Use earliest"},
+		"start as epoch millis":   {[]string{"mirror.start.offset.spec", "1738310400000"}, "copy nothing", "Use earliest"},
+		"list that was hidden":    {[]string{"topic.config.sync.include", "[hidden]"}, "is not copied", "Name the configs themselves"},
 		"number with a control":   {[]string{"availability.check.ms", "7000\x1f "}, "U+001F, so the default applies", "Remove the control"},
 
 		"groups as a reference": {[]string{"consumer.offset.sync.enable", "true", "consumer.offset.group.filters", aReference}, "its reference", "Set the value itself"},
@@ -66,6 +69,13 @@ func TestAValueThatIsNotFollowedGetsAWarning(t *testing.T) {
 		"beside another warning": {
 			syncingGroups(namedEntry("app-*", "INCLUDE"), namedEntry("<group>", "INCLUDE")), "entry 2", "Replace the placeholder",
 		},
+		"unknown type":            {syncingGroups(namedEntry("billing", "${TYPE}")), "entry 1: filterType", "INCLUDE"},
+		"unknown member":          {creatingTopics(strings.Replace(includingAll, "{", `{"except":"pii",`, 1)), `entry 1 has the unknown member "except"`, "selects more"},
+		"misspelt member":         {syncingGroups(includingAll, strings.Replace(includingAll, "{", `{"topicType":["LOCAL_MIRROR"],`, 1)), "entry 2", "selects more"},
+		"unknown list":            {[]string{"consumer.offset.group.filters", strings.Replace(allGroups, "{", `{"exclude":["test"],`, 1)}, "the value has the unknown member", "selects more"},
+		"repeated name":           {creatingTopics(strings.Replace(includingAll, "{", `{"name":"orders",`, 1)), "name more than once", "Split the entry"},
+		"repeated type":           {creatingTopics(strings.Replace(includingAll, "{", `{"filterType":"EXCLUDE",`, 1)), "filterType more than once", "Split the entry"},
+		"remark in an ACL filter": {syncingACLsWith(`"accessFilter"`, `"comment":"all","accessFilter"`), `unknown member "comment"`, "selects more"},
 		"after too many infos": {
 			creatingTopics(append(slices.Repeat([]string{namedEntry("orders", "include")}, maxFilterProblems), "7")...), "can't be read", "Correct the other problems",
 		},
@@ -89,13 +99,13 @@ func TestAValueThatIsNotFollowedGetsAWarning(t *testing.T) {
 			request := link.NewCreateRequest(dest(c.configs...)...)
 			problems := Create(request, &Options{Literal: true})
 			found, at := withCode(problems, "value-not-followed"), request.Configs[len(request.Configs)-1].ValuePointer()
-			if !problems.Valid() || len(found) != 1 || found[0].Pointer != at {
-				t.Fatalf("the problems are %v, want no error, and value-not-followed at %s", problems, at)
+			if len(onlyErrors(slices.Clone(problems))) != 1 || len(found) != 1 || found[0].Pointer != at {
+				t.Fatalf("the problems are %v, want no error but value-not-followed at %s", problems, at)
 			}
 			if p := found[0]; !strings.Contains(p.Message, c.message) || !strings.Contains(p.Hint, c.hint) {
 				t.Errorf("the message is %q and the hint %q, want %q and %q in them", p.Message, p.Hint, c.message, c.hint)
 			}
-			if found := withCode(Create(request, nil), "value-not-followed"); len(found) > 0 {
+			if found := withCode(slices.Concat(Create(request, nil), Create(request, asTemplate)), "value-not-followed"); len(found) > 0 {
 				t.Errorf("without Literal, the request gets %v", found)
 			}
 		})
@@ -137,13 +147,24 @@ func TestAValueThatIsFollowedGetsNoWarning(t *testing.T) {
 	}
 }
 
-func TestAnotherProblemCoversAValueThatIsNotFollowed(t *testing.T) {
+func TestAHarmlessSlipIsNoError(t *testing.T) {
+	for name, configs := range map[string][]string{
+		"a remark":              creatingTopics(strings.Replace(includingAll, "{", `{"comment":"all","//":"really",`, 1)),
+		"a null member":         creatingTopics(strings.Replace(includingAll, "{", `{"topicTypes":null,`, 1)),
+		"the same member twice": creatingTopics(strings.Replace(includingAll, "{", `{"name":"*",`, 1)),
+		"a start in capitals":   {"mirror.start.offset.spec", "LATEST"},
+		"an empty start":        {"mirror.start.offset.spec", ""},
+	} {
+		if err := Create(link.NewCreateRequest(dest(configs...)...), &Options{Literal: true}).Err(); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestAnotherErrorCoversAValueThatIsNotFollowed(t *testing.T) {
 	for code, configs := range map[link.Code][]string{
 		"value-not-boolean":         {"cluster.link.paused", "${PAUSED}"},
 		"value-redacted-in-request": syncingGroups(namedEntry("[redacted]", "INCLUDE")),
-		"value-hidden":              {"topic.config.sync.include", "[hidden]"},
-		"filter-unknown-value":      syncingGroups(namedEntry("billing", "${TYPE}")),
-		"filter-unknown-member":     syncingACLsWith(`"accessFilter"`, `"comment":"all","accessFilter"`),
 		"duplicate-key":             {"cluster.link.paused", aReference, "cluster.link.paused", "false"},
 	} {
 		problems := Create(link.NewCreateRequest(dest(configs...)...), &Options{Literal: true})
@@ -153,7 +174,7 @@ func TestAnotherProblemCoversAValueThatIsNotFollowed(t *testing.T) {
 	}
 }
 
-func TestTheExamplesOfTheAPIAreFollowed(t *testing.T) {
+func TestTheExamplesOfTheAPIAreValid(t *testing.T) {
 	files, err := filepath.Glob("testdata/seed/*.json")
 	if err != nil || len(files) != 5 {
 		t.Fatalf("the examples are %v, %v; want five", files, err)
@@ -163,8 +184,10 @@ func TestTheExamplesOfTheAPIAreFollowed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if found := withCode(Create(link.DecodeCreateRequest(body), &Options{Literal: true}), "value-not-followed"); len(found) > 0 {
-			t.Errorf("%s gets %v", file, found)
+		for _, opts := range []*Options{nil, asTemplate, {Literal: true}} {
+			if err := Create(link.DecodeCreateRequest(body), opts).Err(); err != nil {
+				t.Errorf("%s with %+v: %v", file, opts, err)
+			}
 		}
 	}
 }
@@ -184,14 +207,15 @@ func TestOnlyAChangedValueIsReportedAsNotFollowed(t *testing.T) {
 		"set to another reference":   {with("${file:/etc/other:value}"), link.SetConfig(key, aReference), 1},
 		"a control is added":         {with("true"), link.SetConfig(key, "true\x01"), 1},
 		"the list is emptied":        {with("false"), link.SetConfig("topic.config.sync.include", ""), 1},
+		"sent again":                 {with(aReference), link.SetConfig(key, aReference), 0},
 		"corrected":                  {with(aReference), link.SetConfig(key, "false"), 0},
 		"another config changes":     {with(aReference), link.SetConfig("availability.check.ms", "7000"), 0},
 		"the stored value is hidden": {hiding, link.SetConfig("availability.check.ms", "7000"), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			problems := Update(c.current, c.change, &Options{Literal: true})
-			if !problems.Valid() || len(withCode(problems, "value-not-followed")) != c.want {
-				t.Errorf("the problems are %v, want no error, and %d times value-not-followed", problems, c.want)
+			if problems.Valid() != (c.want == 0) || len(withCode(problems, "value-not-followed")) != c.want {
+				t.Errorf("the problems are %v, want no error but %d times value-not-followed", problems, c.want)
 			}
 		})
 	}
@@ -204,21 +228,21 @@ func TestATimestampThatCannotBeReadGetsAWarning(t *testing.T) {
 		"20250131T080000Z", "2025-W05-5", "2025-01-31T08:00Z[UTC]", "2025-01-31T08:00:00+01:00[Europe/Paris]",
 	} {
 		for _, literal := range []bool{false, true} {
-			problems := Create(link.NewCreateRequest(dest("mirror.start.offset.spec", value)...), &Options{Literal: literal})
-			if len(problems) != 1 || problems[0].Code != "start-offset-unknown" || !strings.HasSuffix(problems[0].Message, "in a known form") {
-				t.Errorf("%s with Literal=%t has the problems %v, want start-offset-unknown about its form", value, literal, problems)
+			problems := Create(link.NewCreateRequest(dest("mirror.start.offset.spec", value)...), &Options{Template: true, Literal: literal})
+			if problems.Valid() == literal || problems[0].Code != "start-offset-unknown" || !strings.HasSuffix(problems[0].Message, "in a known form") {
+				t.Errorf("%s with Literal=%t has the problems %v, want start-offset-unknown about its form, and an error only with Literal", value, literal, problems)
 			}
 		}
 	}
 
 	for _, template := range []string{"${DAY}T08:00:00Z", "2025-01-31T[TIME]"} {
-		if problems := Create(link.NewCreateRequest(dest("mirror.start.offset.spec", template)...), nil); len(problems) > 0 {
+		if problems := Create(link.NewCreateRequest(dest("mirror.start.offset.spec", template)...), asTemplate); len(problems) > 0 {
 			t.Errorf("the template %s has the problems %v", template, problems)
 		}
 	}
 }
 
-// If the parser of a task rejects filters, the request has told so. A warning that the task fails is true.
+// If the parser of a task rejects filters, the request is rejected. A message that the task fails is true.
 func FuzzFiltersAreFollowed(f *testing.F) {
 	for _, configs := range [][]string{
 		syncingGroups(includingAll, namedEntry("app-${ENV}", "EXCLUDE")), syncingGroups(namedEntry("$Default", "include")),
@@ -237,11 +261,10 @@ func FuzzFiltersAreFollowed(f *testing.F) {
 			}
 
 			problems := Create(request, &Options{Literal: true, Unknown: "*"})
-			isTold := slices.ContainsFunc(problems, func(p Problem) bool { return p.Severity != SeverityInfo })
 			saysFails := slices.ContainsFunc(withCode(problems, "value-not-followed"), func(p Problem) bool {
 				return strings.HasSuffix(p.Message, "the task fails")
 			})
-			if err != nil && !isTold || err == nil && saysFails {
+			if err != nil && problems.Valid() || err == nil && saysFails {
 				t.Errorf("%s=%q has the problems %v, but its task has the error %v", keyNames[id], value, problems, err)
 			}
 		}

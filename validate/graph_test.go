@@ -280,7 +280,7 @@ func TestGraphOf(t *testing.T) {
 		default:
 			r.SourceClusterID = remote
 		}
-		return Definition{Request: r, Options: Options{LocalCluster: local, Name: name}}
+		return Definition{Request: r, Options: Options{Template: true, LocalCluster: local, Name: name}}
 	}
 	type short struct {
 		Name, From, To string

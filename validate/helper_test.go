@@ -21,6 +21,9 @@ const (
 	allACLs   = `{"aclFilters":[{"resourceFilter":{"resourceType":"any","patternType":"any"},"accessFilter":{"operation":"any","permissionType":"any"}}]}`
 )
 
+// asTemplate checks a request whose placeholders are filled in later.
+var asTemplate = &Options{Template: true}
+
 // syncingACLs are the configs of a half that copies all ACLs.
 var syncingACLs = []string{
 	"acl.sync.enable", "true", "acl.filters",

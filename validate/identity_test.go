@@ -94,7 +94,7 @@ func TestIdentity(t *testing.T) {
 				r.ClusterLinkID = value
 			}
 		}
-		problems := Create(r, &Options{LocalCluster: tc.local})
+		problems := Create(r, &Options{Template: true, LocalCluster: tc.local})
 		if got := codesOf(problems); got != tc.want {
 			t.Errorf("%q, %q, on %q: %s, want %s", tc.members, tc.configs, tc.local, got, tc.want)
 		}
@@ -143,7 +143,7 @@ func TestEditionsOfSettings(t *testing.T) {
 			name, value, _ := strings.Cut(c, "=")
 			pairs = append(pairs, name, value)
 		}
-		o := Options{}
+		o := Options{Template: true}
 		var err error
 		if o.Edition, err = link.ParseEdition(tc.edition); err != nil {
 			t.Fatal(err)
@@ -160,7 +160,7 @@ func TestEditionsOfSettings(t *testing.T) {
 	}
 	// What the other half logs in with, on a cluster in Confluent Cloud.
 	for mechanism, want := range map[string]bool{"PLAIN": false, "OAUTHBEARER": false, "SCRAM-SHA-256": true, "AWS_MSK_IAM": true, "GSSAPI": false, "": false, "${m}": false} {
-		o := Options{Edition: link.Edition{Product: link.Cloud}}
+		o := Options{Template: true, Edition: link.Edition{Product: link.Cloud}}
 		problems := Create(link.NewCreateRequest("link.mode", "SOURCE", "bootstrap.servers", "broker-a.example.com:9092", "local.security.protocol", "SASL_SSL", "local.sasl.mechanism", mechanism), &o)
 		if got := strings.Contains(codesOf(problems), "cloud-mechanism"); got != want {
 			t.Errorf("%s: %v", mechanism, problems)

@@ -37,8 +37,8 @@ func TestJAASRule(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := link.NewCreateRequest(dest("security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", c.text)...)
-			if got := codesOf(Create(r, nil)); got != c.want {
-				t.Errorf("got %q, want %q: %v", got, c.want, Create(r, nil))
+			if got := codesOf(Create(r, asTemplate)); got != c.want {
+				t.Errorf("got %q, want %q: %v", got, c.want, Create(r, asTemplate))
 			}
 		})
 	}

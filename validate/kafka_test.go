@@ -55,7 +55,7 @@ func TestAmazonMSK(t *testing.T) {
 		"PLAIN":              {host + "14001", sasl("PLAIN", plainLogin), "msk-mechanism"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := warnings(Create(link.NewCreateRequest(append([]string{"bootstrap.servers", c.address}, c.login...)...), nil)); got != c.want {
+			if got := warnings(Create(link.NewCreateRequest(append([]string{"bootstrap.servers", c.address}, c.login...)...), asTemplate)); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
@@ -76,8 +76,8 @@ func TestProviders(t *testing.T) {
 		"a variable in the path":   {configs: file(age, "${file:$DIR/link.properties:age}")},
 		"a path of Windows":        {configs: file(age, `${file:C:\link.properties:age}`)},
 		"the list is a template":   {configs: []string{list, "${providers}", class, fileProvider, age, "${env:AGE}"}},
-		"the list is elsewhere":    {configs: []string{class, fileProvider}, opts: Options{Unknown: list}},
-		"the class is elsewhere":   {configs: []string{list, "file"}, opts: Options{Unknown: class}},
+		"the list is elsewhere":    {configs: []string{class, fileProvider}, opts: Options{Template: true, Unknown: list}},
+		"the class is elsewhere":   {configs: []string{list, "file"}, opts: Options{Template: true, Unknown: class}},
 		"JSON is no reference":     {configs: file("consumer.offset.sync.enable", "true", "consumer.offset.group.filters", allGroups)},
 		"a secret of the Platform": {configs: []string{list, "clusterlink", age, "${clusterlink:age}"}},
 
@@ -88,6 +88,7 @@ func TestProviders(t *testing.T) {
 		"a variable in a request":    {configs: file("client.id", "${NAME}"), opts: Options{Literal: true}, want: "provider-reference"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			c.opts.Template = true // unless the case has Literal
 			if got := warnings(Create(link.NewCreateRequest(dest(c.configs...)...), &c.opts)); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
@@ -125,7 +126,7 @@ func TestReleasesOfKafka(t *testing.T) {
 		for edition, want := range map[link.Edition]string{
 			{}: c.unknown, {Product: link.Platform, Major: 7, Minor: 9}: c.in7, {Product: link.Platform, Major: 8, Minor: 2}: c.in8,
 		} {
-			if got := warnings(c.check(&Options{Edition: edition})); got != want {
+			if got := warnings(c.check(&Options{Template: true, Edition: edition})); got != want {
 				t.Errorf("%s in %q: got %q, want %q", name, edition, got, want)
 			}
 		}

@@ -88,7 +88,7 @@ func TestKnowingLessAddsNoError(t *testing.T) {
 			case "cluster":
 				less.LocalCluster = ""
 			case "literal":
-				less.Literal = false
+				less.Literal, less.Template = false, rapid.Bool().Draw(t, "template")
 			case "other configs":
 				less.Unknown = "*"
 			case "remote":
@@ -244,7 +244,7 @@ func TestNoResultShowsASecret(t *testing.T) {
 		return r
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		opts := validate.Options{Literal: rapid.Bool().Draw(t, "literal"), Edition: someEdition.Draw(t, "edition")}
+		opts := validate.Options{Literal: rapid.Bool().Draw(t, "literal"), Template: rapid.Bool().Draw(t, "template"), Edition: someEdition.Draw(t, "edition")}
 		halves := []validate.Definition{{Request: drawMarked(t), Options: opts}, {Request: drawMarked(t), Options: opts}}
 		first, second := halves[0].Request, halves[1].Request
 		var changes []link.ConfigChange
@@ -274,7 +274,7 @@ func TestNoProblemShowsASlippedSecret(t *testing.T) {
 			changes = append(changes, link.ConfigChange{Name: c.Name, Value: c.Value, Null: c.Null, Operation: link.OperationSet})
 		}
 
-		opts := &validate.Options{Literal: rapid.Bool().Draw(t, "literal")}
+		opts := &validate.Options{Literal: rapid.Bool().Draw(t, "literal"), Template: rapid.Bool().Draw(t, "template")}
 		wantHidden(t, secret, validate.Create(wrong, opts))
 		wantHidden(t, secret, validate.Alter(nil, link.NewAlterConfigsRequest(changes...), opts))
 		wantHidden(t, secret, validate.Compare(nil, wrong, nil).Invalid)

@@ -19,7 +19,7 @@ import (
 func wantAlarms(t *testing.T, configs []string, want string) {
 	t.Helper()
 	var codes []string
-	for _, p := range Create(link.NewCreateRequest(dest(configs...)...), nil) {
+	for _, p := range Create(link.NewCreateRequest(dest(configs...)...), asTemplate) {
 		if p.Severity != SeverityInfo {
 			codes = append(codes, string(p.Code))
 		}

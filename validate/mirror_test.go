@@ -24,7 +24,7 @@ func TestCreateMirror(t *testing.T) {
 		{name: "fine with a prefix", host: prefixed, req: &request{SourceTopicName: "orders", MirrorTopicName: "east.orders", ReplicationFactor: 1}, opts: editionOf("platform:7.5")},
 		{name: "longest", host: plain, req: &request{SourceTopicName: long}},
 		{name: "no host", req: &request{SourceTopicName: "orders", ReplicationFactor: -1}},
-		{name: "placeholders", host: plain, req: &request{SourceTopicName: "${TOPIC}", MirrorTopicName: "east.${TOPIC}"}},
+		{name: "placeholders", opts: asTemplate, host: plain, req: &request{SourceTopicName: "${TOPIC}", MirrorTopicName: "east.${TOPIC}"}},
 		{name: "nil", host: plain, want: []brief{{ruleMirrorNoSource.Code, "", ""}}},
 		{name: "source half by mode", host: &Current{Mode: link.ModeSource}, req: &request{SourceTopicName: "orders"}, want: []brief{{ruleMirrorSourceHalf.Code, "", ""}}},
 		{name: "renamed", host: plain, req: &request{SourceTopicName: "orders", MirrorTopicName: "sales"}, want: []brief{{ruleMirrorRenamed.Code, "/mirror_topic_name", ""}}, says: `must be "orders"`},

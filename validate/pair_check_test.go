@@ -32,9 +32,9 @@ func TestPairWithIDInAnotherMember(t *testing.T) {
 		"a placeholder":                      {"<cluster>", "east", "east", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := &Definition{Request: link.NewCreateRequest("connection.mode", "INBOUND"), Options: Options{LocalCluster: c.local}}
+			a := &Definition{Request: link.NewCreateRequest("connection.mode", "INBOUND"), Options: Options{Template: true, LocalCluster: c.local}}
 			a.Request.DestinationClusterID = c.id
-			b := &Definition{Request: link.NewCreateRequest(dest("link.mode", "SOURCE")...), Options: Options{LocalCluster: "west"}}
+			b := &Definition{Request: link.NewCreateRequest(dest("link.mode", "SOURCE")...), Options: Options{Template: true, LocalCluster: "west"}}
 			b.Request.DestinationClusterID = c.namedByOther
 
 			if _, ps := Pair(a, b); !slices.Equal(placedErrors(ps), c.want) {

@@ -32,7 +32,7 @@ func TestTemplatedValues(t *testing.T) {
 		if c.key != "bootstrap.servers" {
 			pairs = dest(pairs...)
 		}
-		_, problems := checkBody(bodyWith(pairs...), nil)
+		_, problems := checkBody(bodyWith(pairs...), asTemplate)
 		if problems != nil {
 			t.Errorf("%s=%s: %v", c.key, c.value, problems)
 		}

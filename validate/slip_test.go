@@ -72,13 +72,13 @@ func TestNameSlips(t *testing.T) {
 		" acl.sync.ms ": "key-with-extras", "acl.sync.ms\n": "key-with-extras", "acl.sync.ms\r": "key-with-extras", "\tacl.sync.ms": "key-with-extras", "\ufeffacl.sync.ms": "key-with-extras", "acl.sync.ms\u00a0": "key-with-extras", "\u200bacl.sync.ms": "key-with-extras",
 		"export acl.sync.ms": "key-with-extras", "config acl.sync.ms": "key-with-extras", "no.such.key=1": "unknown-key",
 	} {
-		_, problems := checkBody(bodyWith(dest(name, "5000")...), nil)
+		_, problems := checkBody(bodyWith(dest(name, "5000")...), asTemplate)
 		if got := codesOf(problems); got != want {
 			t.Errorf("%q: %s, want %s", name, got, want)
 		}
 	}
 	for value, want := range map[string]string{"acl.sync.ms=5000": "key-with-extras", " acl.sync.ms = 5000": "key-with-extras", "no.such.key=1": "unknown-key", "acl.sync.ms": "unknown-key"} {
-		_, problems := checkBody(bodyWith(dest("export", value)...), nil)
+		_, problems := checkBody(bodyWith(dest("export", value)...), asTemplate)
 		if got := codesOf(problems); got != want {
 			t.Errorf("export %q: %s, want %s", value, got, want)
 		}

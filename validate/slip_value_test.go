@@ -59,7 +59,7 @@ func TestComments(t *testing.T) {
 		{"a.example.com:9092", "west. # west", "prefix-characters"},
 		{"a.example.com:9092", "${west} # west", "value-inline-comment"},
 	} {
-		_, problems := checkBody(bodyWith("bootstrap.servers", tc.bootstrap, "cluster.link.prefix", tc.prefix), nil)
+		_, problems := checkBody(bodyWith("bootstrap.servers", tc.bootstrap, "cluster.link.prefix", tc.prefix), asTemplate)
 		if got := codesOf(problems); got != tc.want {
 			t.Errorf("%s, %s: %s, want %s", tc.bootstrap, tc.prefix, got, tc.want)
 		}

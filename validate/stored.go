@@ -9,7 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// ApplyChanges returns the configs of a link after changes that [Alter] has accepted under [Options].Literal. The result is
+// ApplyChanges returns the configs of a link after changes that [Alter] has accepted, not as a template. The result is
 // a new slice, and the arguments are only read.
 //
 // The last of several changes of one config counts. Switching a sync off removes its filters, unless the changes set

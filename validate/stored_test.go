@@ -31,8 +31,8 @@ func TestLiteralAlterLetsNoUncheckedChangePass(t *testing.T) {
 		if want == "" && err != nil || want != "" && !errors.Is(err, &validate.Problem{Code: "change-undefined-in-request", Pointer: want}) {
 			t.Errorf("%s has the error %v, want one at %q", changes, err, want)
 		}
-		if err := validate.Alter(current, request, nil).Err(); err != nil {
-			t.Errorf("%s has an error without Literal: %v", changes, err)
+		if err := validate.Alter(current, request, &validate.Options{Template: true}).Err(); err != nil {
+			t.Errorf("%s has an error as a template: %v", changes, err)
 		}
 	}
 }

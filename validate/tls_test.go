@@ -78,7 +78,7 @@ func TestKeystoreSettings(t *testing.T) {
 		for name := range strings.FieldsSeq(c.given) {
 			configs = append(configs, settings[name][0], settings[name][1])
 		}
-		_, problems := checkBody(bodyWith(configs...), nil)
+		_, problems := checkBody(bodyWith(configs...), asTemplate)
 		if got := unordered(codesOf(problems)); got != unordered(c.want) {
 			t.Errorf("%q: %s, want %s", c.given, got, c.want)
 		}
@@ -128,7 +128,7 @@ func TestTruststoreSettings(t *testing.T) {
 		for name := range strings.FieldsSeq(c.given) {
 			configs = append(configs, settings[name][0], settings[name][1])
 		}
-		_, problems := checkBody(bodyWith(configs...), nil)
+		_, problems := checkBody(bodyWith(configs...), asTemplate)
 		if got := unordered(codesOf(problems)); got != unordered(c.want) {
 			t.Errorf("%q: %s, want %s", c.given, got, c.want)
 		}

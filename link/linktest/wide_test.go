@@ -115,3 +115,15 @@ func TestSimplestRequest(t *testing.T) {
 		}
 	})(t, make([]byte, 4096))
 }
+
+func TestDrawnRequestsAreValidInEveryMode(t *testing.T) {
+	drawn := linktest.CreateRequest()
+	for seed := range testsize.Of(500, 5000) {
+		request := drawn.Example(seed)
+		for _, opts := range []*validate.Options{nil, {Template: true}, {Literal: true}} {
+			if err := validate.Create(request, opts).Err(); err != nil {
+				t.Fatalf("%s with %+v: %v", linktest.Text(request), opts, err)
+			}
+		}
+	}
+}

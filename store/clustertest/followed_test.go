@@ -1,6 +1,10 @@
 package clustertest_test
 
 import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -52,8 +56,40 @@ func warningCodes(problems validate.Problems) (codes []link.Code) {
 	return codes
 }
 
-// Each warning is true: the link does not do what its configs were meant to say.
-func TestTheStoreWarnsOfWhatItDoesNotFollow(t *testing.T) {
+// withStoredLink returns clusters that the release 54e850a6 has stored, of which west keeps one link. Its name says what
+// is wrong with its configs. East has the topic orders with five records.
+func withStoredLink(t *testing.T, name string) *clustertest.T {
+	t.Helper()
+	w := withStoredLinks(t)
+	page, err := w.Cluster("west").ListLinks(t.Context(), store.PageQuery{})
+	for _, l := range page.Links {
+		if l.Name != name {
+			err = errors.Join(err, w.Cluster("west").DeleteLink(t.Context(), l.Name, nil))
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	w.CreateTopic("east", "orders", 1)
+	w.Produce("east", "orders", 5)
+	return w
+}
+
+func withStoredLinks(t *testing.T) *clustertest.T {
+	t.Helper()
+	snapshot, err := os.ReadFile("testdata/snapshot-not-followed.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := clustertest.NewT(t, "east", "west")
+	w.Restore(snapshot)
+	return w
+}
+
+// Each rejection is earned: a stored link with the value does not do what its configs were meant to say. That link can
+// still be changed, failed over and deleted.
+func TestTheStoreRejectsWhatItDoesNotFollow(t *testing.T) {
 	copiesNoOffset := func(w *clustertest.T) bool { return len(w.Groups("west")) == 0 }
 	copiesNoRecord := func(w *clustertest.T) bool { return !slices.Equal(w.EndOffsets("west", "orders"), []int64{5}) }
 	copiesNoACL := func(w *clustertest.T) bool { return len(w.ACLs("west")) == 0 }
@@ -61,43 +97,85 @@ func TestTheStoreWarnsOfWhatItDoesNotFollow(t *testing.T) {
 		return w.World.TopicConfigs("west", "orders")["retention.ms"] == "86400000"
 	}
 	copiesNoRetention := func(w *clustertest.T) bool { return !copiesRetention(w) }
-	switchedBy := func(value string) []string {
-		configs := allGroupsBut(`{"name":"other","patternType":"LITERAL","filterType":"EXCLUDE"}`)
-		configs[1] = value
-		return configs
-	}
+	copiesCards := func(w *clustertest.T) bool { return slices.Contains(w.Topics("west"), "pii.cards") }
 
+	const notFollowed = "value-not-followed"
 	for name, c := range map[string]struct {
-		configs []string
-		code    link.Code
-		effect  func(*clustertest.T) bool
+		code   link.Code
+		effect func(*clustertest.T) bool
 	}{
-		"reference in a switch": {switchedBy("${file:/etc/link:sync}"), "value-not-followed", copiesNoOffset},
-		"control in a switch":   {switchedBy("true\x01"), "value-not-followed", copiesNoOffset},
-		// Read as a name, this would not exclude app-prod.
-		"placeholder in a group":     {allGroupsBut(`{"name":"app-${ENV}","patternType":"LITERAL","filterType":"EXCLUDE"}`), "value-not-followed", copiesNoOffset},
-		"placeholder in a principal": {aclsOfPrincipal("User:<id>"), "value-not-followed", copiesNoACL},
-		"placeholder as the list":    {[]string{"topic.config.sync.include", "${CONFIGS}"}, "value-not-followed", copiesNoRetention},
-		"empty list":                 {[]string{"topic.config.sync.include", ""}, "value-not-followed", copiesRetention},
-		"placeholder as the start":   {[]string{"mirror.start.offset.spec", "${START}"}, "value-not-followed", copiesNoRecord},
-		"timestamp with a word":      {[]string{"mirror.start.offset.spec", "2025-01-31T08:00:00 UTC"}, "start-offset-unknown", copiesNoRecord},
+		"reference-in-a-switch":      {notFollowed, copiesNoOffset},
+		"control-in-a-switch":        {notFollowed, copiesNoOffset},
+		"placeholder-in-a-group":     {notFollowed, copiesNoOffset}, // read as a name, it would not exclude app-prod
+		"placeholder-in-a-principal": {notFollowed, copiesNoACL},
+		"placeholder-as-the-list":    {notFollowed, copiesNoRetention},
+		"empty-list":                 {notFollowed, copiesRetention},
+		"placeholder-as-the-start":   {notFollowed, copiesNoRecord},
+		"timestamp-with-a-word":      {notFollowed, copiesNoRecord},
+		"unknown-member":             {notFollowed, copiesCards},
+		"exclude-of-a-pattern":       {"filter-copies-excluded", copiesCards},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, created := linkedWith(t, c.configs...)
-			if got := warningCodes(created.Problems); !slices.Equal(got, []link.Code{c.code}) {
-				t.Errorf("the warnings are %v, want %s", got, c.code)
+			w := withStoredLink(t, name)
+			west := w.Cluster("west")
+			_, err := west.CreateLink(t.Context(), "new", &link.CreateRequest{Configs: w.LinkConfigs("west", name)}, nil)
+			if !errors.Is(err, &validate.Problem{Code: c.code}) {
+				t.Errorf("a new link with these configs gets %v, want %s", err, c.code)
 			}
 
 			w.SetTopicConfig("east", "orders", "retention.ms", "86400000")
 			w.CommitOffsets("east", "app-prod", "orders", 2)
 			w.SetACL("east", readerOfOrders("User:ann"), true)
-			w.Mirror("west", "dr", "orders")
-			w.Settle()
+			w.Mirror("west", name, "orders")
+			w.CreateTopic("east", "pii.cards", 1)
+			w.Advance(10 * time.Minute)
 			if !c.effect(w) {
-				t.Error("the link does not have the effect that the warning names")
+				t.Error("the stored link does not have the effect that the error names")
+			}
+
+			w.SetLinkConfig("west", name, "availability.check.ms", "7000")
+			for _, topic := range w.Topics("west") {
+				w.Alter("west", name, topic, link.Failover)
+				w.Eventually("west", topic, link.MirrorStopped)
+			}
+			if err := west.DeleteLink(t.Context(), name, nil); err != nil {
+				t.Error(err)
 			}
 		})
 	}
+}
+
+// The changelog has this query.
+func TestAQueryFindsTheStoredLinksWithARejectedValue(t *testing.T) {
+	w := withStoredLinks(t)
+	w.Link("right", "east", "west", append(allGroupsBut(`{"name":"test","patternType":"LITERAL","filterType":"EXCLUDE"}`),
+		"security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", plainLoginWith("winter"))...)
+
+	found := linksWithRejectedValues(t.Context(), t, w.Cluster("west"))
+	if len(found) != 14 || slices.Contains(found, "right") {
+		t.Errorf("the query finds %v, want the 14 stored links", found)
+	}
+}
+
+func linksWithRejectedValues(ctx context.Context, t *testing.T, cluster *store.Cluster) (names []string) {
+	for query := (store.PageQuery{}); ; {
+		page, err := cluster.ListLinks(ctx, query)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, l := range page.Links {
+			for _, p := range validate.Create(&link.CreateRequest{Configs: l.Configs}, &validate.Options{Literal: true}) {
+				if p.Code == "value-not-followed" || p.Code == "filter-copies-excluded" {
+					names = append(names, l.Name)
+				}
+			}
+		}
+		if page.Next == "" {
+			break
+		}
+		query.After = page.Next
+	}
+	return names
 }
 
 func readerOfOrders(principal string) clustertest.ACL {
@@ -156,19 +234,22 @@ func TestANoBreakSpaceStopsNoLink(t *testing.T) {
 func TestAMirrorTopicWithoutTheRetentionOfItsSourceKeepsItsRecords(t *testing.T) {
 	const null, forEver = `{"name":"retention.ms","value":null}`, `{"name":"retention.ms","value":"-1"}`
 	for name, c := range map[string]struct {
-		link      []string
+		stored    string
 		topic     string
 		wantStart int64
 	}{
-		"the retention is synced": {nil, "", 3},
-		"null":                    {nil, null, 0},
-		"for ever, and null":      {nil, forEver + "," + null, 0},
-		"a control in the list":   {[]string{"topic.config.sync.include", "cleanup.policy,retention.bytes,retention.ms\x01"}, "", 0},
+		"the retention is synced": {"", "", 3},
+		"null":                    {"", null, 0},
+		"for ever, and null":      {"", forEver + "," + null, 0},
+		"a control in the list":   {"control-in-the-list", "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, _ := linkedWith(t, c.link...)
+			w, _ := linkedWith(t)
+			if c.stored != "" {
+				w = withStoredLink(t, c.stored)
+			}
 			request := link.DecodeCreateMirrorRequest([]byte(`{"source_topic_name":"orders","configs":[` + c.topic + `]}`))
-			if _, err := w.Cluster("west").CreateMirror(t.Context(), "dr", request, nil); err != nil {
+			if _, err := w.Cluster("west").CreateMirror(t.Context(), cmp.Or(c.stored, "dr"), request, nil); err != nil {
 				t.Fatal(err)
 			}
 			w.Settle()

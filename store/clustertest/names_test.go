@@ -57,14 +57,13 @@ func TestLegalGroupNameDoesNotHoldUpAPromotion(t *testing.T) {
 }
 
 func TestPlaceholderInAFilterStopsItsTask(t *testing.T) {
-	w := oneWay(t, "auto.create.mirror.topics.enable", "true", "auto.create.mirror.topics.filters", allBut("topicFilters", "${TOPIC}"))
-	w.CreateTopic("east", "orders", 1)
+	w := withStoredLink(t, "placeholder-in-a-topic")
 	w.Settle()
 	if got := w.Topics("west"); len(got) != 0 {
 		t.Errorf("west has the topics %q, one of which was to be excluded", got)
 	}
 
-	reply := w.Cluster("west").Do(t.Context(), store.Call{Operation: link.OpGetLink, Link: "dr", Query: map[string][]string{"include_tasks": {"true"}}})
+	reply := w.Cluster("west").Do(t.Context(), store.Call{Operation: link.OpGetLink, Link: "placeholder-in-a-topic", Query: map[string][]string{"include_tasks": {"true"}}})
 	body := string(reply.Body)
 	if !strings.Contains(body, "MISCONFIGURATION_ERROR") || !strings.Contains(body, "entry 2 can't be read") || strings.Contains(body, "${TOPIC}") {
 		t.Errorf("the link is %s, want an error with the entry's number and without its text", body)

@@ -82,7 +82,7 @@ func TestDeletedTopicsOfATrace(t *testing.T) {
 // A trace has what a cluster warned of, what faults met, and what is in a task's and a
 // stop's way; who waits for a status hears what keeps it from coming.
 func TestCausesInATrace(t *testing.T) {
-	w := mirrored(t, "consumer.ofset.sync.ms", "30000", "acl.sync.enable", "true", "acl.filters", "{}")
+	w := mirrored(t, "consumer.ofset.sync.ms", "30000", "acl.sync.enable", "true", "acl.filters", `{"aclFilters":[]}`)
 	w.CommitOffsets("east", "app", "orders", 1)
 	w.SetGroupActive("east", "app", true)
 	w.Alter("west", "dr", "orders", link.ReverseAndStart)
@@ -96,7 +96,7 @@ func TestCausesInATrace(t *testing.T) {
 	w.Settle()
 	text := w.Trace().Text()
 	for _, want := range []string{
-		"did you mean consumer.offset.sync.ms?", "filter-wrong-member", "fault: drain bills", "drain orders (CONSUMER_GROUP_IN_USE_ERROR)",
+		"did you mean consumer.offset.sync.ms?", "filter-selects-nothing", "fault: drain bills", "drain orders (CONSUMER_GROUP_IN_USE_ERROR)",
 		"sync configs dr (AUTHORIZATION_ERROR)",
 	} {
 		if !strings.Contains(text, want) {

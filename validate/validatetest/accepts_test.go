@@ -90,3 +90,15 @@ func TestBodySeedsAreOfBothKinds(t *testing.T) {
 		t.Errorf("%d valid and %d invalid bodies", counts[true], counts[false])
 	}
 }
+
+// A server that imitates Confluent's brokers is right to accept what only this library rejects.
+func TestCheckAcceptsDemandsNoRejectionOfOurOwn(t *testing.T) {
+	ours := []link.Code{"value-not-followed", "dry-run-ignored", "filter-copies-excluded", "mirrors-names-and-pattern", "mirrors-none-chosen"}
+	validatetest.CheckAccepts(t, func(c *validatetest.Case) (bool, error) {
+		if !c.Literal {
+			return false, errors.ErrUnsupported
+		}
+		problems, err := c.Problems()
+		return slices.DeleteFunc(problems, func(p validate.Problem) bool { return slices.Contains(ours, p.Code) }).Valid(), err
+	}, &validatetest.Options{Draws: -1})
+}

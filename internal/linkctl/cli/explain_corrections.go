@@ -30,6 +30,7 @@ var corrections = map[link.Code][]edit{
 	"null-member":          {replace(`"source_cluster_id":null,`, "")},
 	"empty-member":         {replace(`""`, `"cluster-a"`)},
 	"unknown-member":       {replace(`"comment":"x",`, "")},
+	"dry-run-ignored":      {replace(`"validate_only":true,`, "")},
 
 	// Ids and modes.
 	"cluster-id-unusual":                {replace("cluster a/1", "MkU3OEVBNTcwNTJENDM2Qg")},
@@ -56,6 +57,7 @@ var corrections = map[link.Code][]edit{
 	"tool-name-as-key":    {remove("--source-cluster"), replace("{", `{"source_cluster_id":"cluster-b",`)},
 	"read-only-key":       {replace("link.prefix", "cluster.link.prefix")},
 	"local-listener":      {replace("local.listener", "local.listener.name")},
+	"key-holds-value-in-request": {replace(`=5000","value":""`, `","value":"5000"`)},
 	"key-holds-value":     {replace(`=5000","value":""`, `","value":"5000"`)},
 	"key-with-extras":     {replace(`\"acl.sync.ms\"`, "acl.sync.ms")},
 	"key-commented-out":   {remove("#acl.sync.ms")},
@@ -74,6 +76,7 @@ var corrections = map[link.Code][]edit{
 	"value-no-class":            {set("sasl.login.class", "com.example.Login")},
 	"class-of-other-kind":       {replace("sasl.login.class", "sasl.login.callback.handler.class")},
 	"prefix-characters":         {set("cluster.link.prefix", "east.")},
+	"prefix-too-long-in-request": {set("cluster.link.prefix", "east.")},
 	"prefix-length":             {set("cluster.link.prefix", "east.")},
 	"start-offset-unknown":      {set("mirror.start.offset.spec", "latest")},
 	"topic-config-not-synced":   {replace(",partitions", "")},
@@ -203,6 +206,7 @@ var corrections = map[link.Code][]edit{
 	"filter-unknown-value":        {replace("PREFIX", "PREFIXED")},
 	"filter-letter-case":          {replace("literal", "LITERAL")},
 	"filter-blank-name":           {replace(`\" \"`, `\"orders\"`)},
+	"filter-copies-excluded": {replace(`pii.*\",\"patternType\":\"LITERAL`, `pii.\",\"patternType\":\"PREFIXED`)},
 	"filter-name-is-pattern":      {replace("orders.*", "orders."), replace("LITERAL", "PREFIXED")},
 	"filter-selects-nothing":      {replace(`[{\"name\"`, `[{\"name\":\"*\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"},{\"name\"`)},
 	"filter-dead-include":         {replace(`,{\"name\":\"orders-eu\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"}`, "")},

@@ -126,7 +126,7 @@ func sentence(p *validate.Problem) string {
 	switch {
 	case ofCommand && lint.OwnPointer(p) == link.ConfigsPointer: // a command has no member "configs"
 		return p.Message
-	case p.Code == codes.UnknownMember: // the message names members of it
+	case p.Code == codes.UnknownMember, p.Code == codes.DryRunIgnored && member != "": // the message names members of it
 		return member + ": " + p.Message
 	case strings.Contains(p.Message, subject), strings.Contains(p.Message, strconv.Quote(subject)):
 		return p.Message

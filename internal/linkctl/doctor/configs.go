@@ -483,7 +483,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 		}
 		p.checkSendable(item.Name, "", c.Name, value, plain[c.ValuePointer()])
 	}
-	for _, problem := range validate.Create(item.Request, &validate.Options{Name: item.Name, Unknown: "*"}) {
+	for _, problem := range validate.Create(item.Request, &validate.Options{Template: true, Name: item.Name, Unknown: "*"}) {
 		if problem.Severity == validate.SeverityError && (plain[problem.Pointer] || problem.Parameter != "") {
 			p.reportInvalid(item.Name, "", "the link is not created", &problem)
 		}
@@ -521,7 +521,7 @@ func (p *planner) checkMirrorSettings(m *mirror) bool {
 	request := &link.CreateMirrorRequest{
 		SourceTopicName: cmp.Or(m.source, m.topic), MirrorTopicName: m.topic, ReplicationFactor: m.request.ReplicationFactor, Configs: m.request.Configs,
 	}
-	for _, problem := range validate.CreateMirror(&validate.Current{Unknown: "*"}, request, nil) {
+	for _, problem := range validate.CreateMirror(&validate.Current{Unknown: "*"}, request, &validate.Options{Template: true}) {
 		if problem.Severity == validate.SeverityError {
 			p.reportInvalid(m.link, m.topic, "the mirror topic is not created", &problem)
 		}

@@ -86,7 +86,7 @@ func (c *configList) has(name string) bool { _, known := c.values[name]; return 
 // selectsNothing reports whether a value of filters selects nothing.
 func selectsNothing(key, value string) bool {
 	request := &link.CreateRequest{Configs: []link.Config{{Name: key, Value: link.NewSecret(value)}}}
-	return slices.ContainsFunc(validate.Create(request, nil), func(p validate.Problem) bool {
+	return slices.ContainsFunc(validate.Create(request, &validate.Options{Template: true}), func(p validate.Problem) bool {
 		return p.Code == "filter-selects-nothing" || p.Code == "filter-wrong-member"
 	})
 }

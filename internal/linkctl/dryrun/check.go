@@ -21,7 +21,7 @@ import (
 // pointers of package reader. The zero edition means unknown.
 func Check(f *reader.File, edition link.Edition) validate.Problems {
 	w := &world{
-		opts:   validate.Options{Edition: edition},
+		opts:   validate.Options{Template: true, Edition: edition},
 		ofItem: map[*reader.Item]*half{}, halves: map[string][]*half{}, linked: map[[2]identity.Cluster]bool{}, topics: map[string][]*topic{}, mirrorsOf: map[string][]*topic{},
 		spellings: map[string]string{}, deletions: map[string][]request{},
 	}
@@ -195,6 +195,9 @@ func (w *world) report(ps validate.Problems, start link.Offset, o *reader.Operat
 	for _, p := range ps {
 		if o != nil && isReported(o, &p) {
 			continue
+		}
+		if p.Code == "mirrors-names-and-pattern" || p.Code == "mirrors-none-chosen" { // Confluent's answer is unknown
+			p.Severity = validate.SeverityWarning
 		}
 		if !p.Offset.IsValid() && o != nil {
 			p.Offset = o.Offset(p.Pointer)

@@ -50,7 +50,7 @@ func (w *world) half(item *reader.Item) *half {
 func (h *half) configs() *validate.Current {
 	if !h.checked {
 		h.checked = true
-		definition := validate.Definition{Request: h.item.Request, Format: string(reader.CLI), Options: validate.Options{SkipRemote: true}}
+		definition := validate.Definition{Request: h.item.Request, Format: string(reader.CLI), Options: validate.Options{Template: true, SkipRemote: true}}
 		if !definition.Check().Valid() {
 			h.current.Unknown = "*"
 		}

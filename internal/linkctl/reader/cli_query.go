@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/dryflag"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -15,24 +16,40 @@ import (
 // parameterName matches the name of a parameter in an address.
 var parameterName = regexp.MustCompile(`[?&]([\w.-]{1,60})=`)
 
-// checkQuery reports the misspelt parameters of a request, which the API ignores. It skips other unknown ones, which a newer
+var dryRunParameter = regexp.MustCompile(`[?&]` + link.ParamValidateOnly + `=(?i:true)(&|$)`)
+
+// checkQuery reports the misspelt parameters of a request, and a dry run that it lacks. The API ignores both. It skips other unknown ones, which a newer
 // API or a proxy may have.
 func (s *script) checkQuery(c *curl, op link.Operation) {
 	var known []string
+	changes := false
 	for _, r := range link.Routes() {
 		if r.Operation == op {
-			known = append(known, r.Query...)
+			known, changes = append(known, r.Query...), r.Method != "GET"
 		}
+	}
+	if slices.Contains(known, link.ParamValidateOnly) && dryRunParameter.Match(c.address.Text) {
+		changes = false
 	}
 
 	for _, m := range parameterName.FindAllSubmatchIndex(c.address.Text, maxHints) {
-		name := string(c.address.Text[m[2]:m[3]])
-		if slices.Contains(known, name) {
-			continue
+		name, at := string(c.address.Text[m[2]:m[3]]), c.address.Place(m[2])
+		value, _, _ := strings.Cut(string(c.address.Text[m[1]:]), "&")
+		switch meant := link.NearestName(name, known...); {
+		case slices.Contains(known, name):
+		case changes && dryflag.Asks(name, value) && !text.Templated(value):
+			s.addRest(codes.DryRunIgnored, at, "the API ignores the parameter "+fieldName(name)+" here, and makes the change", "")
+		case meant != "":
+			s.addRest(codes.StrayArgument, at, "the API ignores the parameter "+fieldName(name), "Rename it to "+meant+".")
 		}
-		if meant := link.NearestName(name, known...); meant != "" {
-			s.addRest(codes.StrayArgument, c.address.Place(m[2]), "the API ignores the parameter "+fieldName(name),
-				"Rename it to "+meant+".")
+	}
+}
+
+// excuseDryRunInBody is for a request that its query makes a dry run. The same wish in its body is only an unknown member.
+func excuseDryRunInBody(findings []link.Finding) {
+	for i := range findings {
+		if findings[i].Code == codes.DryRunIgnored {
+			findings[i].Code = codes.UnknownMember
 		}
 	}
 }

@@ -376,6 +376,9 @@ func (o *Operation) body(d *draft, body *document.Fragment) {
 	}
 	in.Findings = slices.Clone(in.Findings)
 	in.relocated(body.Origin)
+	if o.ValidateOnly {
+		excuseDryRunInBody(in.Findings)
+	}
 	if o.Name == link.OpAlterConfig { // the address contains the name of the config
 		in.Changes[0].NameOffset = o.Changes[0].NameOffset
 	}

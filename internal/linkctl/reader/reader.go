@@ -355,6 +355,9 @@ func (f *found) file(name string, data []byte, src source) *File {
 	for i := range items {
 		items[i].File, items[i].Index, items[i].source = name, i, src
 		items[i].dollars = f.dollars
+		if items[i].ValidateOnly {
+			excuseDryRunInBody(items[i].Findings)
+		}
 		items[i].Request.SetFindings(items[i].Findings)
 		if len(items[i].instances) > maxInstances {
 			f.addLimit(items[i].Start, tooManyInstances)

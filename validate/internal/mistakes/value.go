@@ -79,7 +79,7 @@ func valueFaults() []Fault {
 		code  link.Code
 		names []string
 	}{
-		{"key-holds-value", []string{"acl.sync.ms=5000"}},
+		{"key-holds-value", []string{"acl.sync.ms: 5000"}},
 		{"key-commented-out", []string{"# acl.sync.ms", "#acl.sync.ms"}},
 		{"key-with-extras", []string{`"topic.config.sync.ms"`, "topic.config.sync.ms:", " topic.config.sync.ms"}},
 	} {

@@ -1,0 +1,18 @@
+package dryflag
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAsks(t *testing.T) {
+	for flag, want := range map[string]bool{
+		"validate_only=true": true, "validateOnly=True": true, "--dry-run=": true, "DRYRUN=All": true, "validate_onyl=1": true, "dry_run=0.5": true,
+		"validate_only=false": false, "dry_run= FALSE ": false, "dry_run=0": false, "dry_run=no": false, "dry-run=none": false, "dry_run=null": false,
+		"validate_link=true": false, "validate=true": false, "force=true": false, "run=true": false,
+	} {
+		if name, value, _ := strings.Cut(flag, "="); Asks(name, value) != want {
+			t.Errorf("%s asks for a dry run: %t, want %t", flag, !want, want)
+		}
+	}
+}
