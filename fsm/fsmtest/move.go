@@ -140,6 +140,7 @@ var moves = func() (list []Move) {
 //
 // A failover after a failed probe may withdraw a restore. That topic is not restored again, because a control plane need
 // not find [fsm.WrittenAgain], and would then lose acknowledged records. A result of [HistoryOf] can have such a request.
+// To fuzz, use linktest.MakeFuzz.
 func Histories() *rapid.Generator[History] {
 	// A slice of rapid is short unless it has a least length, below which it can't shrink. So it shrinks to gaps instead.
 	const length = 150
@@ -191,6 +192,7 @@ func drawPlace(t *rapid.T, h History) int {
 //
 // Work need not end after such a history. Demand instead that an operator gets a writable topic, by the request that
 // STATES.md of package fsm names under "Ways out". Pass the moves that you add for that through [History.After].
+// To fuzz, use linktest.MakeFuzz.
 func HistoriesWithLastingFault(faults ...Fault) *rapid.Generator[History] {
 	const movesAfter = 20
 

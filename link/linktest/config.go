@@ -45,7 +45,7 @@ func (c *configs) rarely(what string) bool { return c.maybe(what) && c.maybe(wha
 // connects has bootstrap servers and credentials, a half
 // with mirror topics may have syncs with their filters. Entries that equal the
 // default are sometimes omitted. It also draws configs for the invalid combination of
-// SOURCE and INBOUND.
+// SOURCE and INBOUND. To fuzz, use [MakeFuzz].
 func ConfigFor(mode link.Mode, conn link.ConnectionMode) *rapid.Generator[[]link.Config] {
 	return rapid.Custom(func(t *rapid.T) []link.Config {
 		return half{mode: mode, conn: conn, site: "east", prefix: prefixed().Draw(t, "prefix")}.configs().Draw(t, "configs")

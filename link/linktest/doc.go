@@ -11,6 +11,8 @@
 // [CreateRequest] it has a remark of severity info. That holds for an unknown edition; [CreateRequestFor] and [PairFor]
 // draw for a chosen one.
 //
+// With Go's fuzzer, use [MakeFuzz] in place of rapid's function, also for the generators of the other test kits.
+//
 // All hosts are under example.com or have an IP address for documentation, and all secrets are invented. The functions are safe for concurrent
 // use; the results belong to the caller.
 //

@@ -71,7 +71,7 @@ func (c *configs) sasl(prefix, mechanism string) {
 
 // JAAS draws a value of sasl.jaas.config with invented credentials, for PLAIN, a SCRAM mechanism, OAUTHBEARER, GSSAPI
 // or AWS_MSK_IAM. Any other mechanism means PLAIN. Some passwords have quotes, spaces and signs, or refer to a config
-// provider; some values have several lines.
+// provider; some values have several lines. To fuzz, use [MakeFuzz].
 func JAAS(mechanism string) *rapid.Generator[string] {
 	return rapid.Custom(func(t *rapid.T) string {
 		c := &configs{t: t}

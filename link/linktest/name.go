@@ -6,7 +6,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// ID draws a valid link id.
+// ID draws a valid link id. To fuzz, use [MakeFuzz].
 func ID() *rapid.Generator[link.ID] {
 	return rapid.Custom(func(t *rapid.T) link.ID {
 		var id link.ID
@@ -19,14 +19,14 @@ func ID() *rapid.Generator[link.ID] {
 }
 
 // Name draws a link name: 1 to [link.MaxTopicLength] characters that Kafka allows in names. Most
-// names are short.
+// names are short. To fuzz, use [MakeFuzz].
 func Name() *rapid.Generator[string] { return name(link.CheckName) }
 
-// Topic draws a Kafka topic name.
+// Topic draws a Kafka topic name. To fuzz, use [MakeFuzz].
 func Topic() *rapid.Generator[string] { return name(link.CheckTopic) }
 
 // ClusterID draws a cluster id in one of the two usual forms: "lkc-…", or 22 characters of
-// base64url.
+// base64url. To fuzz, use [MakeFuzz].
 func ClusterID() *rapid.Generator[string] { return clusterIDIn("") }
 
 // clusterIDIn draws the id of a cluster of a product, or of any.
@@ -49,10 +49,10 @@ func name(check func(string) error) *rapid.Generator[string] {
 	).Filter(func(s string) bool { return check(s) == nil })
 }
 
-// Mode draws one of the known link modes.
+// Mode draws one of the known link modes. To fuzz, use [MakeFuzz].
 func Mode() *rapid.Generator[link.Mode] { return rapid.SampledFrom(link.Modes()) }
 
-// ConnectionMode draws one of the known connection modes.
+// ConnectionMode draws one of the known connection modes. To fuzz, use [MakeFuzz].
 func ConnectionMode() *rapid.Generator[link.ConnectionMode] {
 	return rapid.SampledFrom(link.ConnectionModes())
 }

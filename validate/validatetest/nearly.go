@@ -20,7 +20,7 @@ type Nearly struct {
 // GoString returns the fault and the request as rapid prints them.
 func (n Nearly) GoString() string { return n.Want.String() + " of " + linktest.Text(n.Request) }
 
-// NearlyValid draws a valid request of any shape and puts one fault into it.
+// NearlyValid draws a valid request of any shape and puts one fault into it. To fuzz, use linktest.MakeFuzz.
 func NearlyValid() *rapid.Generator[Nearly] {
 	return rapid.Custom(func(t *rapid.T) Nearly {
 		f := uniform.Pick(t, "fault", mistakes.Faults...)
