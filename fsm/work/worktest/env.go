@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -38,9 +40,10 @@ type env struct {
 	// steps says what was done since the present case began.
 	steps []string
 	// saveTimes are the durations of SaveTopic, which show how fast the machine is.
-	saveTimes   []time.Duration
-	background  sync.WaitGroup
-	hasTimedOut bool
+	saveTimes  []time.Duration
+	background sync.WaitGroup
+	// After either of these, no further check is run.
+	hasTimedOut, hasWrongFields bool
 }
 
 type cluster struct {
@@ -142,14 +145,38 @@ func (e *env) createLinks(name string) {
 }
 
 func (c *cluster) checkFields() {
+	if err := c.wrongField(); err != nil {
+		c.env.hasWrongFields = true
+		c.env.fail(adapter, "%v", err)
+	}
+}
+
+func (c *cluster) wrongField() error {
+	var missing []string
+	for field, value := range reflect.ValueOf(c.Cluster).Fields() {
+		if value.Kind() == reflect.Func && value.IsNil() {
+			missing = append(missing, field.Name)
+		}
+	}
+	undeclared, present := namesWithout(missing, c.Lacks), namesWithout(c.Lacks, missing)
+
 	switch {
 	case c.Database == nil, c.Brokers == nil, c.Peer == nil:
-		c.env.fail(adapter, "set Database, Brokers and Peer of %s", c.id)
+		return fmt.Errorf("set Database, Brokers and Peer of %s", c.id)
 	case c.DeleteLog == nil, c.CreateLink == nil, c.CreateLog == nil, c.Produce == nil, c.Read == nil:
-		c.env.fail(adapter, "set DeleteLog, CreateLink, CreateLog, Produce and Read of %s", c.id)
+		return fmt.Errorf("set DeleteLog, CreateLink, CreateLog, Produce and Read of %s", c.id)
 	case (c.Commit == nil) != (c.Offsets == nil), (c.SetConfig == nil) != (c.Configs == nil):
-		c.env.fail(adapter, "set Commit of %s together with Offsets, and SetConfig together with Configs", c.id)
+		return fmt.Errorf("set Commit of %s together with Offsets, and SetConfig together with Configs", c.id)
+	case len(present) > 0:
+		return fmt.Errorf("remove %q from Lacks of %s: only a function that is nil belongs there", present, c.id)
+	case len(undeclared) > 0:
+		return fmt.Errorf("set %s of %s; if your server has no such feature, declare that with Lacks: %#v", strings.Join(undeclared, ", "), c.id, missing)
 	}
+	return nil
+}
+
+func namesWithout(names, omitted []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(omitted, name) })
 }
 
 func (c *cluster) worker() *work.Worker {

@@ -267,13 +267,19 @@ func (s *server) cluster() Cluster {
 		Produce: s.produce, Read: s.read, OnePartition: s.has("one-partition"),
 	}
 	if s.has("only-required-functions") {
+		c.Lacks = []string{
+			"Restart", "AddPartition", "DeleteRecords", "Compact", "Commit", "Offsets", "SetGroupActive", "SetConfig", "Configs",
+			"SetLinkPaused", "Deny", "CreateWithoutRow", "SetLagging", "SetOffline",
+		}
 		return c
 	}
 
 	c.Restart = s.restart
 	c.Commit = s.commit
 	c.Offsets = s.offsets
-	if !c.OnePartition {
+	if c.OnePartition {
+		c.Lacks = []string{"AddPartition"}
+	} else {
 		c.AddPartition = func(ctx context.Context, t fsm.Topic) error {
 			return s.inspect(ctx, t.Name, func(l *serverLog) { s.grow(l, len(l.partitions)+1) })
 		}
