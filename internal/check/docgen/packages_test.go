@@ -220,6 +220,7 @@ var purposes = map[string]string{
 	"github.com/looplab/fsm":             "runs one instance of a machine with hooks; the tables decide",
 	"github.com/tidwall/btree":           "ordered map with O(1) snapshots",
 	"go.yaml.in/yaml/v4":                 "YAML with positions",
+	"golang.org/x/text":                  "decodes a file as its byte order mark says",
 	"mvdan.cc/sh/v3":                     "the grammar of shells with positions",
 	"pgregory.net/rapid":                 "property tests and the generators of the test kits",
 }

@@ -195,6 +195,10 @@ func (c *converter) complete(list []*lint.Definition) bool {
 		switch context := d.Item.Context(); {
 		case !d.Legible(), c.refused(d):
 			complete = false
+		case d.Item.HasLostBytes():
+			c.note(d, d.Item.Start, "not written, because a value has bytes that are not UTF-8")
+			fmt.Fprintf(c.errs, "  hint: %s\n", reader.CureLatin1)
+			complete = false
 		case context.FileEditedBy != "":
 			c.note(d, d.Item.Start, "not written, because "+clean(context.FileEditedBy)+" may edit the config file; convert the finished file")
 			complete = false

@@ -356,7 +356,10 @@ func (e *env) wanted(names []string) (files []*reader.File, err error) {
 			}
 			e.dropped(d)
 			return nil, fmt.Errorf("%s: can't be read completely; see the messages above", d.Name)
-		case !slices.Contains(files, d.Read):
+		case slices.Contains(files, d.Read):
+		case d.Read.HasLostBytes():
+			return nil, fmt.Errorf("%s: a value has bytes that are not UTF-8. %s", d.Name, d.Read.CureLostBytes())
+		default:
 			files = append(files, d.Read)
 		}
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/hex"
 	"errors"
@@ -41,7 +42,7 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 				for len(fileOf) < len(all.Configs) {
 					fileOf = append(fileOf, f.Name)
 				}
-			} else if f.Dir == "" || errors.Is(err, errOtherCluster) {
+			} else if f.Dir == "" || errors.Is(err, errOtherCluster) || errors.Is(err, listing.ErrEncoding) && mentionsLinks(data) {
 				return nil, fmt.Errorf("%s: %w", f.Name, err)
 			} else if len(data) > smallestListingLimit {
 				fmt.Fprintf(e.errs, "linkctl: %q is skipped: %v\n", f.Name, err)
@@ -60,6 +61,12 @@ func (e *env) listings(names []string) (*listing.Listing, error) {
 	return all, nil
 }
 
+// mentionsLinks reports whether a file may be a listing, in UTF-8 or UTF-16.
+func mentionsLinks(data []byte) bool {
+	words := bytes.ToLower(bytes.ReplaceAll(data, []byte{0}, nil))
+	return bytes.Contains(words, []byte("link")) || bytes.Contains(words, []byte("mirror"))
+}
+
 var errOtherCluster = errors.New("the listings are of two clusters; name only the files of one")
 
 // listedHalf has the ids that the listings so far have for the name of a link. Each may be empty.
@@ -74,6 +81,8 @@ func addListing(all *listing.Listing, halves map[string]listedHalf, file string,
 		switch {
 		case one.Add(data) == nil && one.LocalCluster != before.LocalCluster:
 			return fmt.Errorf("%w: it is of cluster %s, and another of %s", errOtherCluster, one.LocalCluster, before.LocalCluster)
+		case errors.Is(err, listing.ErrEncoding):
+			return err
 		case definesLink(file, data):
 			return errors.New("these are link definitions, not a listing of existing links; pass them with --wanted (doctor) or --to (plan)")
 		}

@@ -5,7 +5,7 @@ import (
 	"sort"
 	"unicode/utf8"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -24,8 +24,8 @@ const step = 1 << 7
 // NewSource returns the source of a text. Some marks may be known, because the text
 // consists of parts of another one.
 func NewSource(data []byte, known ...Mark) Source {
-	if bytes.HasPrefix(data, []byte(plain.Mark)) {
-		known = append(known, Mark{len(plain.Mark), 1, 1}) // no editor shows it
+	if bytes.HasPrefix(data, []byte(plaintext.Mark)) {
+		known = append(known, Mark{len(plaintext.Mark), 1, 1}) // no editor shows it
 	}
 	marks := []Mark{{0, 1, 1}}
 	for _, next := range append(known, Mark{At: len(data)}) {

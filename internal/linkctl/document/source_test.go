@@ -5,7 +5,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -19,12 +19,12 @@ func TestPositions(t *testing.T) {
 		"wide":         strings.Repeat("a€", step) + "\n" + strings.Repeat("😀", step),
 		"of one step":  strings.Repeat("x", step-1) + "\n",
 		"ends at step": strings.Repeat("é", step),
-		"marked":       plain.Mark + "ab\ncd",
+		"marked":       plaintext.Mark + "ab\ncd",
 	} {
 		i := NewSource([]byte(text))
 		line, column := 1, 1
 		for at := 0; at <= len(text); {
-			if l, c := i.Position(link.At(at)); at >= len(plain.Mark) && (l != line || c != column) {
+			if l, c := i.Position(link.At(at)); at >= len(plaintext.Mark) && (l != line || c != column) {
 				t.Fatalf("%s: byte %d is at %d:%d, want %d:%d", name, at, l, c, line, column)
 			}
 			r, n := utf8.DecodeRuneInString(text[at:])

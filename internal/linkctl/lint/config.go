@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint/files"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -148,7 +148,7 @@ func readConfig(dir string) *config {
 	case len(data) > link.MaxBytes:
 		c.err = fmt.Errorf("it has more than %d bytes", link.MaxBytes)
 	default:
-		r := configReader{text: bytes.TrimPrefix(data, []byte("\ufeff"))}
+		r := configReader{text: plaintext.WithLost(plaintext.Decode(data))}
 		r.read(c)
 		c.err = r.err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -116,6 +117,7 @@ func (d *Document) other(name string) *otherFile {
 		if reader.FormatOf(name, nil) == reader.Terraform {
 			format = reader.Terraform
 		}
+		data = plaintext.WithLost(data) // as the reader has it
 		f.source, f.ignores = document.NewSource(data), newIgnores(reader.Suppressions(data, format))
 	}
 	d.others[path] = f

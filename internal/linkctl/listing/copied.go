@@ -1,13 +1,13 @@
 package listing
 
 import (
-	"bytes"
-	"html"
+	"encoding/json"
+	"errors"
 	"regexp"
 	"strings"
 	"unicode/utf8"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 )
 
 var (
@@ -22,32 +22,60 @@ var (
 	requestLine = regexp.MustCompile(`^> [A-Z]+ \S+ HTTP/`)
 )
 
-// asPrinted returns a document as the tools printed it, in UTF-8: without the encodings of Windows, and
-// without what terminals, mail programs and log collectors add.
-func asPrinted(document []byte) string {
-	data := plain.UTF8(document)
-	if bytes.IndexByte(data, 0) >= 0 { // PowerShell appended UTF-16 to a file in another encoding
-		data = bytes.ReplaceAll(bytes.ReplaceAll(data, []byte("\xff\xfe"), nil), []byte{0}, nil)
-	}
-	if !utf8.Valid(data) {
-		data = plain.Latin1(data)
-	}
-	text := string(plain.WithoutColours(data))
-	if strings.Contains(text, "[0m") || strings.Contains(text, "[m") {
-		text = colourRest.ReplaceAllString(text, "")
-	}
-	if strings.Contains(text, "&quot;") {
-		text = html.UnescapeString(text)
-	}
-	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		text = withoutTypography(text)
+// asPrinted returns a text as the tools printed it: without what terminals, web pages, mail programs and log collectors add.
+func asPrinted(decoded []byte) string {
+	text := strings.ReplaceAll(string(plaintext.WithoutColours(decoded)), "\x00", "") // terminals pad with zeros
+	hasColours := strings.Contains(text, "[0m") || strings.Contains(text, "[m")
+	if hasColours || strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		text = replaceOutsideJSON(text, func(pasted string) string {
+			if hasColours {
+				pasted = colourRest.ReplaceAllString(pasted, "")
+			}
+			return withoutTypography(pasted)
+		})
 	}
 	return joinLines(withoutIndent(withoutPrefixes(withoutContainer(text))))
 }
 
+// replaceOutsideJSON replaces the parts of a text between its valid JSON values. Such a value begins a line, or follows
+// another. What looks pasted inside it is a part of a string.
+func replaceOutsideJSON(text string, replace func(string) string) string {
+	var b strings.Builder
+	done := 0
+	for at := 0; at < len(text); {
+		at = len(text) - len(strings.TrimLeft(text[at:], " \t\r\n"+plaintext.Mark))
+		if beginsJSON(text[at:]) {
+			length, isValid := lengthOfJSON(text[at:])
+			if isValid {
+				b.WriteString(replace(text[done:at]) + text[at:at+length])
+				at += length
+				done = at
+				continue
+			}
+			at += length
+		}
+		line, _, _ := strings.Cut(text[at:], "\n")
+		at += len(line)
+	}
+	return b.String() + replace(text[done:])
+}
+
+// lengthOfJSON returns the length of the JSON value that a text begins with, or of the part before its first error.
+func lengthOfJSON(text string) (length int, isValid bool) {
+	d := json.NewDecoder(strings.NewReader(text))
+	err := d.Decode(new(json.RawMessage))
+	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return max(int(bad.Offset)-1, 0), false
+	}
+	if err != nil { // it ends too early
+		return len(text), false
+	}
+	return int(d.InputOffset()), true
+}
+
 // withoutTypography replaces the spaces and quotes that web pages and word processors put in.
 func withoutTypography(text string) string {
-	text = strings.NewReplacer("\u00a0", " ", "\u202f", " ", "\u200b", "", "\u2060", "", plain.Mark, "").Replace(text)
+	text = strings.NewReplacer("\u00a0", " ", "\u202f", " ", "\u200b", "", "\u2060", "", plaintext.Mark, "").Replace(text)
 	if !strings.Contains(text, `"`) {
 		text = strings.NewReplacer("“", `"`, "”", `"`, "„", `"`).Replace(text)
 	}

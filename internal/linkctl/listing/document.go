@@ -286,5 +286,8 @@ func malformed(text string, from int, err error) error {
 	if strings.HasSuffix(before, ",") && strings.ContainsAny(text[len(before):at], "}]") {
 		why = "a comma before the closing bracket"
 	}
+	if strings.HasPrefix(text[max(at-1, 0):], "&quot;") {
+		why = "it has escapes of HTML; replace each &quot; with a quotation mark"
+	}
 	return fmt.Errorf("%w: malformed JSON in line %d: %s", ErrUnknown, 1+strings.Count(text[:at], "\n"), why)
 }

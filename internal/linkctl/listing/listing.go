@@ -5,6 +5,7 @@
 package listing
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -63,6 +65,9 @@ const UnknownPartition = -1
 // ErrUnknown matches the error if a document has no form that this package reads.
 var ErrUnknown = errors.New("listing: not a list or description of cluster links or mirror topics, such as confluent kafka link list prints")
 
+// ErrEncoding matches the error if the bytes of a document can't be read as text.
+var ErrEncoding = errors.New("the encoding can't be read")
+
 // errOther is the reason for an output that can be read, but is not about links.
 var errOther = fmt.Errorf("%w: it is not about links", ErrUnknown)
 
@@ -70,15 +75,23 @@ const maxBytes = 64 << 20
 
 // Add reads a document of at most 64 MiB and adds its content to the listing. The
 // document may contain several outputs, the commands that printed them, and the heads
-// of HTTP answers, in any encoding of Windows, and as tickets, mails, logs and narrow
-// terminals show them. An error matches [ErrUnknown], or is a
+// of HTTP answers, as tickets, mails, logs and narrow terminals show them. It is UTF-8,
+// or begins with a byte order mark. An error matches [ErrUnknown] or [ErrEncoding], or is a
 // [*link.ResponseError], and then the listing is unchanged. A document about another
 // cluster than the listing is such an error.
 func (l *Listing) Add(document []byte) error {
 	if len(document) > maxBytes {
 		return fmt.Errorf("%w: %d bytes, at most %d", ErrUnknown, len(document), maxBytes)
 	}
-	text, err := joinTables(asPrinted(document))
+	text := plaintext.Decode(document)
+	if err := checkEncoding(text); err != nil {
+		return err
+	}
+	return l.addText(bytes.ToValidUTF8(text, []byte("\ufffd")))
+}
+
+func (l *Listing) addText(decoded []byte) error {
+	text, err := joinTables(asPrinted(decoded))
 	if err != nil {
 		return err
 	}

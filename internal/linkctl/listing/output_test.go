@@ -89,17 +89,16 @@ func utf16Of(text string, order binary.AppendByteOrder) string {
 func TestFormsOfTables(t *testing.T) {
 	const want = "ferry ACTIVE; barge UNAVAILABLE"
 	for name, text := range map[string]string{
-		"as printed":            ferryTable,
-		"Windows":               strings.ReplaceAll(ferryTable, "\n", "\r\n"),
-		"PowerShell":            utf16Of("\ufeff"+ferryTable, binary.LittleEndian),
-		"UTF-16 without a mark": utf16Of(ferryTable, binary.LittleEndian),
-		"the other way round":   utf16Of("\ufeff"+ferryTable, binary.BigEndian),
-		"coloured":              "\x1b[1;36m" + strings.Replace(ferryTable, "\n", "\x1b[0m\n", 1),
-		"after its command":     "$ confluent kafka link list\n" + ferryTable + "$ \n",
-		"no-break spaces":       strings.ReplaceAll(ferryTable, " | ", "\u00a0|\u00a0"),
-		"80 columns":            broken(ferryTable, 80),
-		"60 columns":            broken(ferryTable, 60),
-		"100 columns, trimmed":  strings.ReplaceAll(broken(ferryTable, 100), "  \n", "\n"),
+		"as printed":           ferryTable,
+		"Windows":              strings.ReplaceAll(ferryTable, "\n", "\r\n"),
+		"PowerShell":           utf16Of("\ufeff"+ferryTable, binary.LittleEndian),
+		"the other way round":  utf16Of("\ufeff"+ferryTable, binary.BigEndian),
+		"coloured":             "\x1b[1;36m" + strings.Replace(ferryTable, "\n", "\x1b[0m\n", 1),
+		"after its command":    "$ confluent kafka link list\n" + ferryTable + "$ \n",
+		"no-break spaces":      strings.ReplaceAll(ferryTable, " | ", "\u00a0|\u00a0"),
+		"80 columns":           broken(ferryTable, 80),
+		"60 columns":           broken(ferryTable, 60),
+		"100 columns, trimmed": strings.ReplaceAll(broken(ferryTable, 100), "  \n", "\n"),
 	} {
 		var l listing.Listing
 		if err := l.Add([]byte(text)); err != nil || outline(&l) != want || l.Links[1].LinkErrorMessage != "Please check your API key and secret." || len(l.Skipped) > 0 {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
@@ -52,7 +51,7 @@ func extension(file string) (name, ext string) {
 // "-", the standard input, is CFK if it has lines that begin with apiVersion: and kind:. Otherwise it is like a
 // file with the extension .json.
 func FormatOf(file string, data []byte) Format {
-	data = bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark))
+	data = wordsOf(data)
 	begins := func(word string) bool { return bytes.HasPrefix(data, []byte(word)) || containsOneOf(data, "\n"+word) }
 	name, ext := extension(file)
 	f, known := extensions[ext]
@@ -144,7 +143,7 @@ func formatOfJSON(data []byte) Format {
 // contain the resource or a command. A file that can't be parsed is about links if it contains one of
 // their words.
 func AboutLinks(file string, data []byte, f Format) bool {
-	data = bytes.TrimPrefix(plain.UTF8(data), []byte(plain.Mark))
+	data = wordsOf(data)
 	switch f {
 	case JSON:
 		values, err := document.ParseJSON(data)
@@ -195,7 +194,7 @@ func isAboutLinks(n *document.Node) bool {
 }
 
 func aboutProperties(file string, data []byte) bool {
-	r, _ := readProperties(bytes.ToValidUTF8(data, nil)) // bytes that are not UTF-8 are reported elsewhere
+	r, _ := readProperties(data)
 	bootstrap, foreign := false, false
 	for i := range r.Configs {
 		name := r.Configs[i].Name

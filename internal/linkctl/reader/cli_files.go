@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -65,7 +64,7 @@ func (d *disk) read(name string) *document.Fragment {
 	if _, bad := unreadable(data); err != nil || bad && len(data) > 0 {
 		return nil
 	}
-	return &document.Fragment{Text: plain.LineEnds(data), File: name}
+	return &document.Fragment{Text: undecodedText(data), File: name}
 }
 
 // find returns the paths of the files with a name in the folder of the script, none if that has too many files.

@@ -5,8 +5,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -89,7 +89,7 @@ func (s *script) readWithOrigins(d *draft, text *document.Fragment, read func(*d
 // withStandIns returns the text of a file with a stand-in for each offset in that file, which does not count a byte
 // order mark. Lines that the script has appended keep their offsets.
 func withStandIns(text *document.Fragment) *document.Fragment {
-	mark := len(text.Text) - len(bytes.TrimPrefix(text.Text, []byte(plain.Mark)))
+	mark := len(text.Text) - len(bytes.TrimPrefix(text.Text, []byte(plaintext.Mark)))
 	marked := &document.Fragment{Text: text.Text, At: make([]int32, len(text.Text)), From: text.From, File: text.File}
 	for i := range marked.At {
 		at := text.Place(i)

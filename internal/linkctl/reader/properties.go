@@ -12,7 +12,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/redact"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -99,17 +99,31 @@ func readProperties(data []byte) (*link.CreateRequest, []link.Finding) {
 		if lost.IsValid() && len(findings) < link.MaxFindings {
 			findings = append(findings, dropped(data, &c, lost))
 		}
-		if letter := bytes.IndexFunc(data[value.Start:value.End], func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) }); letter >= 0 && len(findings) < link.MaxFindings {
-			if k, known := link.LookupKey(name); known && k.Sensitive {
-				findings = append(findings, link.Finding{
-					Code: codes.LetterMisread, Pointer: c.ValuePointer(), Key: name, Offset: link.At(value.Start + letter),
-					Detail: "a letter outside ASCII is read as ISO-8859-1 by Kafka's tools, and as UTF-8 by others",
-				})
-			}
+		if f, found := misread(data, &c, key, value); found && len(findings) < link.MaxFindings {
+			findings = append(findings, f)
 		}
 		r.Configs = append(r.Configs, c)
 	}
 	return r, findings
+}
+
+// misread returns a finding if tools read a property in different ways: it has bytes that are not UTF-8, or is a secret
+// with a letter outside ASCII.
+func misread(data []byte, c *link.Config, key, value Span) (f link.Finding, found bool) {
+	f = link.Finding{Code: codes.LetterMisread, Pointer: c.ValuePointer(), Key: c.Name}
+	if lost := bytes.Index(data[key.Start:value.End], []byte(plaintext.Lost)); lost >= 0 {
+		f.Offset, f.Cure = link.At(key.Start+lost), CureLatin1
+		f.Detail = "a character is not UTF-8: Kafka's tools read it as ISO-8859-1, and others can't read it"
+		return f, true
+	}
+
+	letter := bytes.IndexFunc(data[value.Start:value.End], func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) })
+	if letter < 0 {
+		return f, false
+	}
+	f.Offset, f.Detail = link.At(value.Start+letter), "a letter outside ASCII is read as ISO-8859-1 by Kafka's tools, and as UTF-8 by others"
+	k, known := link.LookupKey(c.Name)
+	return f, known && k.Sensitive
 }
 
 // unescaped returns a key or a value without its escapes. lost is the offset of the first backslash that
@@ -176,19 +190,8 @@ func unreadable(data []byte) (link.Finding, bool) {
 		}, true
 	case len(bytes.TrimSpace(data)) == 0:
 		return link.Finding{Code: codes.MalformedEmpty, Detail: "the file is empty", Cure: "Add a definition."}, true
-	case plain.IsUTF16(data):
-		return link.Finding{Code: codes.MalformedUTF8, Offset: link.At(0), Detail: "the file is UTF-16"}, true
-	case utf8.Valid(data): // much faster than the search below
-		return link.Finding{}, false
 	}
-	for i := 0; i < len(data); {
-		r, n := utf8.DecodeRune(data[i:])
-		if r == utf8.RuneError && n == 1 {
-			return link.Finding{Code: codes.MalformedUTF8, Offset: link.At(i), Detail: "the file is not UTF-8"}, true
-		}
-		i += n
-	}
-	return link.Finding{}, false
+	return findUTF16(data)
 }
 
 func dropped(data []byte, c *link.Config, lost link.Offset) link.Finding {

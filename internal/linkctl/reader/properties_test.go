@@ -69,7 +69,7 @@ func TestReadProperties(t *testing.T) {
 		{"nothing but a blank behind the backslash", "a=\\ \nb=2", `0:a=" " 1:b="2"`},
 		{"no UTF-16", "a\x00=", "0:a\x00=\"\""},
 		{"UTF-16", "a\x00=\x001\x00", `malformed-utf8@"" 1.1`},
-		{"ISO-8859-1", "# \xe9\na=1\nb=\xfc", `0:a="1" 1:b="ü"`},
+		{"ISO-8859-1", "# \xe9\na=1\nb=\xfc", `0:a="1" 1:b="\ufdd0" letter-misread@"/configs/1/value" 3.3`},
 		{"a letter", "Dear Paul,\nthe link is up.\n", `malformed-no-link@"" 1.1`},
 		{"too long", strings.Repeat("a", 1<<20+1), `malformed-too-long@"" 0.0`},
 	} {
@@ -83,7 +83,7 @@ func TestReadProperties(t *testing.T) {
 
 func TestUTF16(t *testing.T) {
 	for _, data := range []string{"a\x00=\x001\x00", "\x00a\x00=\x001", "\xff\xfe\x61\x00", "\xfe\xff\x00\x61"} {
-		if f := ReadFile("f", []byte(data), Properties).Links()[0].Findings; len(f) != 1 || f[0].Detail != "the file is UTF-16" {
+		if f := ReadFile("f", []byte(data), Properties).Links()[0].Findings; len(f) != 1 || !strings.Contains(f[0].Detail, " is UTF-16") {
 			t.Errorf("%q: %v", data, f)
 		}
 	}

@@ -1,17 +1,14 @@
 package reader
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -210,25 +207,6 @@ func readWith(c *constants, around disk, data []byte, f Format) *found {
 	return found
 }
 
-// textOf returns the text of a file in UTF-8, as far as the tools for its format read the encoding. Offsets refer
-// to it.
-func textOf(data []byte, f Format) []byte {
-	text := plain.UTF8(data)
-	switch {
-	case (f == Properties || f == Terraform && !isJSON(text)) && plain.IsUTF16(data):
-		return data
-	case f == CLI || f == Markdown:
-		text = plain.WithoutColours(text)
-	}
-	if (f == Properties || f == CLI || f == Markdown) && !utf8.Valid(text) {
-		text = plain.Latin1(text)
-	}
-	if f != Properties { // where it becomes a part of the first key
-		text = bytes.TrimPrefix(text, []byte(plain.Mark))
-	}
-	return text
-}
-
 // Rest returns an Item without a request, for the positions of findings that belong to no
 // other Item. Its own findings are about the way in which commands send their requests.
 func (f *File) Rest() Item {
@@ -277,7 +255,9 @@ func (f *found) read(data []byte, format Format) {
 		f.fail(why)
 		return
 	}
-	switch {
+	switch inUTF16, isUTF16 := findUTF16(data); {
+	case isUTF16 && len(data) <= link.MaxBytes:
+		f.fail(inUTF16)
 	case (format == JSON || format == Terraform && isJSON(data)) && isTerraformLog(data):
 		f.fail(terraformLogFinding())
 	case format == Properties:
@@ -337,10 +317,13 @@ const maxItems = 10_000
 func (f *found) file(name string, data []byte, src source) *File {
 	items := f.items
 	for i := range items {
+		items[i].Findings = withLostBytes(items[i].Findings, items[i].subjects(), items[i].Offset, items[i].Start)
 		sortFindings(items[i].Findings)
 	}
 	for i := range f.operations {
-		sortFindings(f.operations[i].Findings)
+		o := &f.operations[i]
+		o.Findings = withLostBytes(o.Findings, o.subjects(), o.Offset, o.Start)
+		sortFindings(o.Findings)
 	}
 	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(a.begins(), b.begins()) })
 	switch {
@@ -366,6 +349,7 @@ func (f *found) file(name string, data []byte, src source) *File {
 	}
 	for i := range f.mirrors {
 		m := &f.mirrors[i]
+		m.Findings = withLostBytes(m.Findings, m.subjects(), m.Offset, m.Start)
 		sortFindings(m.Findings)
 		m.File, m.Index, m.source, m.format = name, i, src, CLI
 		m.dollars = f.dollars

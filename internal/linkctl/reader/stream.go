@@ -11,8 +11,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -37,8 +37,8 @@ func ReadStream(file string, r io.Reader, most int64) (*File, error) {
 		most = 4 << 30
 	}
 	text := bufio.NewReader(r)
-	if head, _ := text.Peek(len(plain.Mark)); string(head) == plain.Mark {
-		_, _ = text.Discard(len(plain.Mark)) // they are there
+	if head, _ := text.Peek(len(plaintext.Mark)); string(head) == plaintext.Mark {
+		_, _ = text.Discard(len(plaintext.Mark)) // they are there
 	}
 	start, err := text.Peek(text.Size())
 	if err != nil && !errors.Is(err, io.EOF) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -63,7 +63,7 @@ func TestStreamIsFile(t *testing.T) {
 		"planned alone": `{"planned_values":{"root_module":{"resources":[{"type":"confluent_cluster_link","values":{"link_name":"c"}}]}},"resource_changes":[]}`,
 		"state in modules": `{"terraform_version":"1","values":{"root_module":{"resources":[{"type":"x"},{"type":"confluent_cluster_link","values":{"link_name":"a"}}],
  "child_modules":[{"resources":[{"type":"confluent_cluster_link","values":{"link_name":"b"}}],"child_modules":[{"resources":[{"type":"confluent_cluster_link","mode":"data","values":{"link_name":"c"}},{"type":"confluent_cluster_link","values":{"link_name":"d"}}]}]}]}}}`,
-		"mark":          plain.Mark + `{"values":{"root_module":{"resources":[{"type":"confluent_cluster_link","values":{"link_name":"a"}}]}}}`,
+		"mark":          plaintext.Mark + `{"values":{"root_module":{"resources":[{"type":"confluent_cluster_link","values":{"link_name":"a"}}]}}}`,
 		"mirror topics": `{"resource_changes":[{"type":"confluent_kafka_mirror_topic","change":{"before":null,"after":{"status":"ACTIVE"}}}]}`,
 		"other kinds":   `{"resource_changes":{"a":[]},"planned_values":[],"values":null,"terraform_version":"1"}`,
 		"none":          `{"resource_changes":[]}`,
