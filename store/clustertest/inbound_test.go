@@ -169,8 +169,17 @@ func TestInboundHalfWithoutID(t *testing.T) {
 		wantCopied(t, w, "east", "west", "orders")
 	})
 
-	t.Run("with two other halves fails the check", func(t *testing.T) {
+	t.Run("keeps the cluster that has answered", func(t *testing.T) {
 		w := oneWay(t, clustertest.New())
+		second := link.NewCreateRequest("link.mode", "SOURCE", "bootstrap.servers", w.Address("west"))
+		if _, err := w.Cluster("central").CreateLink(t.Context(), "dr", second, nil); !errors.Is(err, store.ErrRemoteInvalid) {
+			t.Errorf("a second other half: %v, want ErrRemoteInvalid", err)
+		}
+	})
+
+	t.Run("with two other halves before an answer fails the check", func(t *testing.T) {
+		w := clustertest.NewT(t, "central", "east", "west")
+		linkWithoutIDs(t, w, link.ModeSource, link.ModeDestination, w.Address("west"))
 		createFromBody(t, w, "central", string(link.NewCreateRequest("link.mode", "SOURCE", "bootstrap.servers", w.Address("west")).AppendJSON(nil)))
 		if err := w.World.Check(t.Context()); err == nil || !strings.Contains(err.Error(), "S17") {
 			t.Errorf("Check returns %v, want a violation of S17", err)

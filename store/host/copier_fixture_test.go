@@ -91,15 +91,19 @@ func (s *copying) createLink(name string, configs ...string) {
 	s.must(err)
 }
 
-// alterLink sets configs of the link dr, which are given as pairs of key and value.
 func (s *copying) alterLink(configs ...string) {
 	s.t.Helper()
+	s.must(alterLink(s.t.Context(), s.host.Cluster(), configs))
+}
+
+// alterLink sets configs of the link dr, which are given as pairs of key and value.
+func alterLink(ctx context.Context, c *store.Cluster, configs []string) error {
 	var changes []link.ConfigChange
 	for pair := range slices.Chunk(configs, 2) {
 		changes = append(changes, link.SetConfig(pair[0], pair[1]))
 	}
-	_, err := s.host.Cluster().AlterLinkConfigs(asAdmin(s.t.Context()), "dr", link.NewAlterConfigsRequest(changes...), nil)
-	s.must(err)
+	_, err := c.AlterLinkConfigs(asAdmin(ctx), "dr", link.NewAlterConfigsRequest(changes...), nil)
+	return err
 }
 
 // start begins a new process on the same log and store.

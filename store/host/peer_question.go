@@ -19,10 +19,10 @@ func (h *host) askSourceCluster(ctx context.Context, a *scheduler.Attempt, l *st
 	return a.Call(ctx, h.opts.storeTimeout(), func(ctx context.Context) error {
 		return h.seam.WithPeer(ctx, l, func(peer store.Peer) error {
 			id, err := peer.ClusterID(ctx)
-			switch {
-			case err != nil:
+			if err != nil {
 				return transportError(err)
-			case l.RemoteClusterID != "" && id != l.RemoteClusterID:
+			}
+			if expected := h.seam.KeepRemote(ctx, l, id); expected != "" && id != expected {
 				return errOtherCluster
 			}
 			return ask(ctx, peer)

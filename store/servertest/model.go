@@ -35,6 +35,8 @@ type model struct {
 	// that it has read last, as a host does, and the longer log may let it commit higher ones than the model has.
 	copiedWithoutOffsets map[thing]bool
 	openOffsets          map[string]bool
+	// openRemotes has the links that were created without the id of the other cluster. A system may learn it.
+	openRemotes map[thing]bool
 }
 
 // thing is a link, or a mirror topic of a link.
@@ -51,6 +53,7 @@ func (m *model) Reset(context.Context) error {
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
 		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
+		openRemotes: map[thing]bool{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -87,6 +90,9 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 	case e.Topic != "":
 		delete(m.mirrors, at)
 	case e.NewLink != nil:
+		if e.OldLink == nil {
+			m.openRemotes[at] = e.NewLink.RemoteClusterID == ""
+		}
 		m.links[at] = *e.NewLink
 		to = m.state(at)
 	default:

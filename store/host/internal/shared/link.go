@@ -17,9 +17,9 @@ func LacksOtherHalf(l *store.Link) bool {
 	return slices.ContainsFunc(l.Tasks[:], func(t fsm.TaskStatus) bool { return t.Error == link.TaskRemoteLinkNotFound })
 }
 
-// SameConfigs reports whether two versions of a link have equal configs, secrets included.
+// SameConfigs reports whether two versions of a link have equal configs, secrets included, and expect the same cluster.
 func SameConfigs(a, b *store.Link) bool {
-	return slices.EqualFunc(a.Configs, b.Configs, func(x, y link.Config) bool {
+	return a.RemoteClusterID == b.RemoteClusterID && slices.EqualFunc(a.Configs, b.Configs, func(x, y link.Config) bool {
 		return x.Name == y.Name && x.Null == y.Null && x.Value.Reveal() == y.Value.Reveal()
 	})
 }
