@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/migrate"
@@ -217,6 +218,10 @@ func (c *converter) complete(list []*lint.Definition) bool {
 // dropsDryRun reports whether a definition asks for a dry run that the output would lack. Only a link in JSON or in a
 // script has a place for one.
 func (c *converter) dropsDryRun(d *lint.Definition) bool {
+	isIgnored := func(f link.Finding) bool { return f.Code == codes.DryRunIgnored }
+	if slices.ContainsFunc(d.Item.Findings, isIgnored) || d.Read != nil && slices.ContainsFunc(d.Read.Rest().Findings, isIgnored) {
+		return true // it is where the API ignores it, and no output keeps it
+	}
 	return d.Item.ValidateOnly && c.to != reader.JSON && c.to != reader.CLI
 }
 

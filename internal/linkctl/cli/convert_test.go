@@ -350,3 +350,17 @@ func TestConvertDropsNoDryRun(t *testing.T) {
 		}
 	}
 }
+
+// The API would ignore these, but their author wants no link.
+func TestConvertDropsNoMisplacedDryRun(t *testing.T) {
+	const body = `"source_cluster_id":"lkc-east","configs":[{"name":"bootstrap.servers","value":"east.example.com:9092"}]}`
+	repository(t, fileTexts{
+		"body.json": `{"validate_only":true,` + body,
+		"query.sh":  "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&dry_run=true' -d '{" + body + "'",
+	})
+	for _, file := range []string{"body.json", "query.sh"} {
+		if code, out, notes := call("convert", "--to", "cli", file); code != exitInvalid || out != "" || !strings.Contains(notes, "it is a dry run") {
+			t.Errorf("%s: exit code %d\n%s%s", file, code, out, notes)
+		}
+	}
+}
