@@ -2,34 +2,36 @@ package store_test
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
-
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
 // What a server answers becomes a cluster of its own, to try things on.
 func ExampleCluster_ImportListings() {
-	var answers listing.Listing
-	for _, answer := range []string{
-		`{"kind":"KafkaLinkDataList","metadata":{"self":"x","next":null},"data":[{"kind":"KafkaLinkData","metadata":{"self":"x"},
-			"source_cluster_id":"porto","link_name":"from-porto","cluster_link_id":"AAECAwQFBgcICQoLDA0ODw","topic_names":["orders"],"link_state":"PAUSED"}]}`,
-		`{"kind":"KafkaMirrorDataList","metadata":{"self":"x","next":null},"data":[{"kind":"KafkaMirrorData","metadata":{"self":"x"},"link_name":"from-porto",
-			"mirror_topic_name":"orders","source_topic_name":"orders","num_partitions":1,"mirror_lags":[],"mirror_status":"LINK_PAUSED","state_time_ms":0}]}`,
-	} {
-		if err := answers.Add([]byte(answer)); err != nil {
-			fmt.Println(err)
-			return
-		}
+	const (
+		answerOfLinks = `{"kind":"KafkaLinkDataList","metadata":{"self":"x","next":null},"data":[{"kind":"KafkaLinkData","metadata":{"self":"x"},
+			"source_cluster_id":"porto","link_name":"from-porto","cluster_link_id":"AAECAwQFBgcICQoLDA0ODw","topic_names":["orders"],"link_state":"PAUSED"}]}`
+		answerOfMirrors = `{"kind":"KafkaMirrorDataList","metadata":{"self":"x","next":null},"data":[{"kind":"KafkaMirrorData","metadata":{"self":"x"},"link_name":"from-porto",
+			"mirror_topic_name":"orders","source_topic_name":"orders","num_partitions":1,"mirror_lags":[],"mirror_status":"LINK_PAUSED","state_time_ms":0}]}`
+	)
+	var links link.List[link.LinkData]
+	var mirrors link.List[link.MirrorData]
+	if err := errors.Join(json.Unmarshal([]byte(answerOfLinks), &links), json.Unmarshal([]byte(answerOfMirrors), &mirrors)); err != nil {
+		fmt.Println(err)
+		return
 	}
+
 	c, err := store.New("lisbon", memstore.New(nil), nil)
 	if err != nil {
 		fmt.Println(err)
 		return
 	}
-	result, err := c.ImportListings(context.Background(), &store.Listings{Links: answers.Links, Configs: answers.Configs, Mirrors: answers.Mirrors})
+	result, err := c.ImportListings(context.Background(), &store.Listings{Links: links.Data, Mirrors: mirrors.Data})
 	if err != nil {
 		fmt.Println(err)
 		return

@@ -18,7 +18,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
+	"github.com/magiconair/properties"
+
 	"github.com/clusterlink-go/clusterlink/internal/testutil/kafka"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -75,15 +76,18 @@ func readRequest(file string) (*link.CreateRequest, error) {
 	if file == "" {
 		return link.NewCreateRequest(), nil
 	}
-	data, err := os.ReadFile(file)
+
+	// Read the file as Kafka's tools do. A value such as ${file:…} is the link's to resolve.
+	loader := properties.Loader{Encoding: properties.ISO_8859_1, DisableExpansion: true}
+	configs, err := loader.LoadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	items := reader.ReadFile(file, data, reader.Properties).Links()
-	if len(items) != 1 || items[0].Request == nil {
-		return nil, fmt.Errorf("%s is not the properties file of a link", file)
+	var pairs []string
+	for _, name := range configs.Keys() {
+		pairs = append(pairs, name, configs.GetString(name, ""))
 	}
-	return items[0].Request, nil
+	return link.NewCreateRequest(pairs...), nil
 }
 
 func (m *migration) runOnSample(ctx context.Context, logger *slog.Logger) (err error) {

@@ -236,3 +236,21 @@ func TestEmptyPartitionOnAnotherDisk(t *testing.T) {
 type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
+
+func TestConfigFileIsReadLikeJavaDoes(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "link.properties")
+	text := "# Z\xfcrich\nsasl.jaas.config = a \\\n  b\\u00fc\xfc\nssl.key.password: ${file:/etc/keys:password}\n"
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	request, err := readRequest(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"sasl.jaas.config": "a büü", "ssl.key.password": "${file:/etc/keys:password}"} {
+		if got, _ := request.Value(name); got != want {
+			t.Errorf("%s is %q, want %q", name, got, want)
+		}
+	}
+}
