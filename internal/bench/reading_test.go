@@ -15,7 +15,7 @@ import (
 func (a adversary) read() {
 	reader.Suppressions(a.data, a.format)
 	f := reader.ReadFile("f", a.data, a.format)
-	reader.Public(f.Kept(), a.format)
+	f.Public()
 	for _, i := range f.Links() {
 		for _, f := range i.Findings {
 			i.Position(f.Offset)

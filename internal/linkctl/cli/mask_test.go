@@ -17,7 +17,8 @@ import (
 )
 
 func maskOf(data, format string) mask {
-	return mask{[]byte(data), reader.Public([]byte(data), reader.Format(format))}
+	read := reader.ReadFile("", []byte(data), reader.Format(format))
+	return mask{read.Kept(), read.Public()}
 }
 
 // The beginnings of definitions.

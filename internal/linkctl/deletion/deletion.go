@@ -1,5 +1,4 @@
-// Package deletion passes the links and mirror topics that a plan of Terraform deletes from package reader to package
-// doctor, without adding a name to the API of either.
+// Package deletion describes the links and mirror topics that a plan of Terraform deletes.
 package deletion
 
 // Planned is a link or a mirror topic that a plan deletes, with the names and ids that it has before the plan is applied.
@@ -32,10 +31,5 @@ func (p Planned) Effect() string {
 	return "its mirror topics stop"
 }
 
-// List has the deletions of a file, in order. A reader.File embeds it under an unexported name.
+// List has the deletions of a file, in order.
 type List []Planned
-
-func (l List) list() List { return l }
-
-// In returns the list that a file embeds. It must not be changed.
-func In(file interface{ list() List }) List { return file.list() }

@@ -84,7 +84,7 @@ func ScriptWarnings(steps []Step) []Finding {
 	seen := map[string]bool{}
 	for i := range steps {
 		s := &steps[i]
-		if s.kind == foreign || s.kind == byHand || s.checkHere.topics == nil || seen[s.Link] {
+		if s.kind == byHand || s.checkHere.topics == nil || seen[s.Link] {
 			continue
 		}
 		seen[s.Link] = true

@@ -81,7 +81,7 @@ func (p *planner) readDefinitions(files []*reader.File) *definitions {
 			p.readLink(d, &item)
 		}
 		p.readOperations(d, f.Operations)
-		d.deletions = append(d.deletions, deletion.In(f)...)
+		d.deletions = append(d.deletions, f.Deletions...)
 	}
 	slices.SortStableFunc(d.links, func(a, b *reader.Item) int { return cmp.Compare(creationRank(a), creationRank(b)) })
 	return d

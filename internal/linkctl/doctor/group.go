@@ -48,7 +48,6 @@ type groupKey struct {
 // groups combines equal steps of several topics, and all configs of a link. Each topic keeps the order of its steps,
 // and follows the earlier steps of its link. Failovers come first, and then the waits for them.
 func groups(steps []Step) []*group {
-	steps = completed(steps)
 	// listed is the plan's cluster, whose id does not matter here. A step on the other cluster counts as a step of the
 	// same link and topic.
 	var listed identity.Cluster
@@ -67,7 +66,7 @@ func groups(steps []Step) []*group {
 			g.settings = &settings{configs: slices.Concat(g.configs, s.configs)}
 			g.Needs = appendNew(slices.Clone(g.Needs), s.Needs...)
 			continue
-		case s.Topic == "" || s.kind == byHand || s.kind == verbatim:
+		case s.Topic == "" || s.kind == byHand:
 			list = append(list, &group{Step: *s})
 			nextOfHalf[half] = len(list)
 			if s.kind == setConfigs && s.Event == "" {

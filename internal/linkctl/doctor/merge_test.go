@@ -127,23 +127,13 @@ func TestWhatAPromoteNeeds(t *testing.T) {
 	}
 }
 
-// Steps that a program has built.
-func TestScriptOfOwnSteps(t *testing.T) {
-	failover := func(linkName, command string) doctor.Step {
-		return doctor.Step{Link: linkName, Topic: "orders", Event: fsm.EventFailover, Text: "failover", Command: command}
+func TestLinksWithLikeNamesGetTheirOwnVariables(t *testing.T) {
+	var topics []string
+	for _, name := range []string{"dr-1", "dr.1", "dr_1"} {
+		topics = append(topics, `[{"link_name":"`+name+`","mirror_topic_name":"of-`+name+`","mirror_status":"ACTIVE"}]`)
 	}
-	for _, c := range []struct {
-		name  string
-		steps []doctor.Step
-		want  string
-	}{
-		{"links with like names", []doctor.Step{failover("dr-1", ""), failover("dr.1", ""), failover("dr_1", "")}, `"${LINK_ID_DR_1_3:-}"`},
-		{"the tools of Kafka", []doctor.Step{failover("dr", "kafka-mirrors --failover --topics orders")}, "kafka-cluster-links"},
-		{"a step without a subject", []doctor.Step{{Text: "call the owner", Command: "echo"}}, "1. call the owner"},
-	} {
-		if script := doctor.ScriptWithFindings(c.steps, nil) + doctor.Outline(c.steps); !strings.Contains(script, c.want) {
-			t.Errorf("%s: no %q in\n%s", c.name, c.want, script)
-		}
+	if script := doctor.PlanScript(listed(t, topics...), nil, fsm.GoalWritable, nil); !strings.Contains(script, `"${LINK_ID_DR_1_3:-}"`) {
+		t.Errorf("the third link has no variable in\n%s", script)
 	}
 }
 

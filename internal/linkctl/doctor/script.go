@@ -36,10 +36,6 @@ import (
 // Failovers come first, and are all tried. Otherwise the script stops at the first failed command. Its exit code is 0 only if all
 // steps are done for all their topics, and no finding says that a link or topic was left out. It reports its progress on
 // standard error. A script with dry runs has no other steps, and only it writes to standard output.
-//
-// Steps that were read from JSON lack the expected states, the ids of links and the rank of failovers: they run in their
-// order, and only their waits and the numbers of records are checked. If a variable names their cluster, others must
-// have the ids of the link.
 func ScriptWithFindings(steps []Step, findings []Finding) string {
 	return newSummary(groups(steps), findings).script()
 }
@@ -276,8 +272,6 @@ func (w *scriptWriter) group(g *group) {
 	case byHand:
 		w.line("say 'Do this yourself, and plan again.'")
 		w.line("exit 1")
-	case verbatim:
-		w.statement(g.Command)
 	case createLink:
 		w.line("if ! %s; then", g.at.linkExists(g.Link))
 		w.withConfigs(&g.Step)
@@ -456,12 +450,9 @@ func stampsOf(steps []*Step) (stamps []string) {
 
 // awaitSmallLag writes the wait before a reversal of the topics in the variable names. It ends with a new list.
 func (w *scriptWriter) awaitSmallLag(g *group) {
-	lister, side, due := w.topicLister(g), "here", g.guard.from
+	lister, side := w.topicLister(g), "here"
 	if g.at != g.guard.here {
 		side = "there"
-	}
-	if due == anyState { // the others have no lag to wait for, and reject the request
-		due = strings.Join(append([]string{string(link.MirrorActive), string(link.MirrorPaused)}, overlays...), " ")
 	}
 
 	if describers := lister + "_describe"; !g.at.platform && !w.used[describers] {
@@ -471,7 +462,7 @@ func (w *scriptWriter) awaitSmallLag(g *group) {
 			fmt.Fprintf(&w.definitions, "%s_there() { %s; }\n", describers, g.guard.there.onTopic("describe", g.Link))
 		}
 	}
-	w.call("wait_for_lag", quote(due), lister, side, strconv.FormatInt(g.maxLag(), 10))
+	w.call("wait_for_lag", quote(g.guard.from), lister, side, strconv.FormatInt(g.maxLag(), 10))
 }
 
 // actOnLeft writes the command for the topics of a batch that are still due.

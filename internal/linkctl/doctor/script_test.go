@@ -1,8 +1,6 @@
 package doctor_test
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -117,35 +115,5 @@ func TestKnownRejections(t *testing.T) {
 		if got := doctor.Examine(listed(t, document)); len(got) != 1 || string(got[0].Code) != want || got[0].Cure == "" {
 			t.Errorf("%s: %+v, want %s with a hint", document, got, want)
 		}
-	}
-}
-
-// A program may store the steps of a plan until somebody approves them.
-func TestStepsFromJSON(t *testing.T) {
-	l := listed(t, `[{"link_name":"dr","remote_cluster":"lkc-east","state":"ACTIVE"}]`, `[{"link_name":"dr","mirror_topic_name":"orders","mirror_status":"STOPPED"}]`,
-		`[{"mirror_topic_name":"orders","error_message":"","error_code":"","messages_truncated":7}]`)
-	l.LocalCluster = "lkc-west"
-	steps, _ := doctor.Plan(l, nil, fsm.GoalMirror, &doctor.Options{AcceptLoss: true})
-	data, err := json.Marshal(steps)
-	var stored []doctor.Step
-	if err := errors.Join(err, json.Unmarshal(data, &stored)); err != nil {
-		t.Fatal(err)
-	}
-
-	if got, want := doctor.Outline(stored), doctor.Outline(steps); got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
-	}
-	for _, want := range []string{"\nloses_at_most 7\n", "\nconfluent kafka mirror reverse-and-start orders --link dr --cluster lkc-east ", "\nwait_for ACTIVE "} {
-		if script := doctor.ScriptWithFindings(stored, nil); !strings.Contains(script, want) {
-			t.Errorf("no %q in\n%s", want, script)
-		}
-	}
-}
-
-// Steps have no member with the id of their link, so a variable for their cluster is not enough.
-func TestStepsWithoutTheirCluster(t *testing.T) {
-	script := doctor.ScriptWithFindings([]doctor.Step{{Link: "dr", Topic: "orders", Event: fsm.EventFailover, Text: "failover"}}, nil)
-	if check := strings.Index(script, `same_link dr "${LINK_ID_DR:-}" "${OTHER_CLUSTER_DR:-}" ''`+"\n"); check < 0 || check > strings.Index(script, "mirror failover") {
-		t.Errorf("no check precedes the failover:\n%s", script)
 	}
 }

@@ -1,9 +1,6 @@
 package doctor
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -44,7 +41,7 @@ type Step struct {
 	kind kind
 	// at is the cluster that gets the command.
 	at site
-	// guard and linkChecks are shared, and must not be changed. They are nil only for the kind foreign.
+	// guard and linkChecks are shared, and must not be changed.
 	guard *guard
 	*linkChecks
 	// stamp is the listed status of the topic with its time, for a step that loses records. See [stampOf].
@@ -92,14 +89,12 @@ func (s shared[T]) of(value T) *T {
 	return s[value]
 }
 
-// kind says which command a step has. The zero kind is that of a step which [Plan] did not return.
+// kind says which command a step has.
 type kind int
 
 const (
-	foreign kind = iota
-	// byHand is a step without a command, which a person must do. verbatim only runs the step's field Command.
-	byHand
-	verbatim
+	// byHand is a step without a command, which a person must do.
+	byHand kind = iota
 	createLink
 	setConfigs
 	awaitLink
@@ -160,53 +155,4 @@ func (s *Step) variables() (list []*variable) {
 		}
 	}
 	return list
-}
-
-// completed fills in the unexported fields of steps that a program has built, or read from JSON. The states in which
-// such a step is due are unknown, so its guard accepts any state. If a variable names the step's cluster, a person must
-// also set the ids of the link.
-func completed(steps []Step) []Step {
-	if !slices.ContainsFunc(steps, func(s Step) bool { return s.kind == foreign }) {
-		return steps
-	}
-
-	platform := slices.ContainsFunc(steps, func(s Step) bool { return s.at.platform || strings.HasPrefix(s.Command, "kafka-") })
-	var names variables
-	isNew := map[string]bool{}
-	steps = slices.Clone(steps)
-	for i := range steps {
-		s := &steps[i]
-		if s.kind != foreign {
-			continue
-		}
-		s.kind = s.kindOfFields()
-		s.at = site{platform: platform, cluster: s.Cluster}
-		if s.Peer {
-			s.at.otherOf = names.suffixOf(s.Link)
-		}
-		s.guard = &guard{here: s.at, from: anyState, done: string(s.To), absence: created}
-		s.linkChecks = &linkChecks{}
-
-		isNew[s.Link] = isNew[s.Link] || strings.Contains(s.Command, "kafka link create ") || strings.Contains(s.Command, " --create --link")
-		if s.Link != "" && !isNew[s.Link] && s.kind != countLoss && (platform || s.Cluster == "") {
-			s.checkHere = names.askedCheck(s.at, s.Link)
-		}
-	}
-	return steps
-}
-
-func (s *Step) kindOfFields() kind {
-	switch {
-	case s.Wait && s.Topic == "":
-		return awaitLink
-	case s.Wait:
-		return awaitTopic
-	case s.Event == fsm.EventTruncateAndRestore && !s.Irreversible:
-		return countLoss
-	case s.Topic != "" && link.Verb(s.Event).Known():
-		return requestVerb
-	case s.Command != "":
-		return verbatim
-	}
-	return byHand
 }

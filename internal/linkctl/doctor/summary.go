@@ -34,15 +34,10 @@ type note struct {
 }
 
 func newSummary(all []*group, findings []Finding) *summary {
-	s := &summary{onlyCounts: slices.ContainsFunc(all, func(g *group) bool { return g.kind == countLoss })}
+	s := &summary{groups: all, onlyCounts: slices.ContainsFunc(all, func(g *group) bool { return g.kind == countLoss })}
 	isCounted := map[linkTopic]bool{}
 	var leftOut, remarks, warnings []Finding
 	for _, g := range all {
-		if s.onlyCounts && g.kind != countLoss { // Plan never mixes dry runs with other steps, but a caller can
-			leftOut = append(leftOut, Finding{Text: g.title() + ": a script that counts changes nothing"})
-			continue
-		}
-		s.groups = append(s.groups, g)
 		for _, member := range g.members {
 			isCounted[linkTopic{member.Link, member.Topic}] = s.onlyCounts
 		}

@@ -120,13 +120,3 @@ func TestCountingAndActingAreApart(t *testing.T) {
 		})
 	}
 }
-
-func TestStepsOfTwoPlansOnlyCount(t *testing.T) {
-	acts, _ := doctor.Plan(listed(t, twoLinks), nil, fsm.GoalWritable, nil)
-	counts, _ := doctor.Plan(listed(t, `[{"link_name":"dr","mirror_topic_name":"a","mirror_status":"STOPPED"}]`), nil, fsm.GoalMirror, nil)
-
-	script := doctor.ScriptWithFindings(append(acts, counts...), nil)
-	if strings.Contains(script, "mirror promote") || !strings.Contains(script, "left out: link dr, topic orders: promote") {
-		t.Error(script)
-	}
-}

@@ -21,7 +21,9 @@ func TestIgnores(t *testing.T) {
 		index := newIgnores(list)
 		for _, code := range []link.Code{"one", "two", "three"} {
 			for line := range strings.Count(script, "\n") + 3 {
-				want := slices.ContainsFunc(list, func(s reader.Suppression) bool { return s.Covers(code, line) })
+				want := slices.ContainsFunc(list, func(s reader.Suppression) bool {
+					return slices.Contains(s.Codes, code) && (s.File() || line >= s.From && line <= s.To)
+				})
 				if got := index.covers(code, line); got != want {
 					t.Errorf("%q: %s on line %d: %v, want %v", script, code, line, got, want)
 				}

@@ -232,11 +232,6 @@ type Suppression struct {
 // File reports whether s applies to the whole file.
 func (s *Suppression) File() bool { return s.To == 0 && len(s.Codes) > 0 }
 
-// Covers reports whether s suppresses findings of that code on that line.
-func (s *Suppression) Covers(code link.Code, line int) bool {
-	return slices.Contains(s.Codes, code) && (s.File() || line >= s.From && line <= s.To)
-}
-
 // ignore matches a suppression. The codes end where no comma follows; the rest of the line is a remark.
 var ignore = regexp.MustCompile(`linkctl:ignore(-file)?[ \t]+([a-z0-9-]+(?:[ \t]*,[ \t]*[a-z0-9-]+)*)`)
 

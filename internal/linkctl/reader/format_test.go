@@ -93,7 +93,7 @@ func hidden(data []byte, f Format) string {
 	src := document.NewSource(data)
 	var b strings.Builder
 	at := 0
-	for _, s := range append(Public(data, f), Span{len(data), len(data)}) {
+	for _, s := range append(publicOf(data, f), Span{len(data), len(data)}) {
 		if s.Start > at {
 			line, column := src.Position(link.At(at))
 			fmt.Fprintf(&b, "hidden %d:%d %q\n", line, column, data[at:s.Start])

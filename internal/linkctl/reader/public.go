@@ -14,21 +14,11 @@ import (
 // Span is a part of a file: its bytes from Start up to End, counted from 0.
 type Span struct{ Start, End int }
 
-// Public returns the parts of a file that anybody who sees a report may read: signs and
+// Public returns the parts of [File.Kept] that anybody who sees a report may read: signs and
 // words of the format, names, and values that are not secrets, such as modes and addresses.
 // It leaves out the values of sensitive and unknown keys, users and passwords in addresses,
 // comments, and anything that looks like a part of a secret in the wrong place. A file with
-// mistakes is read as far as possible. The spans are in order and do not touch. There are
-// none if the format is not known.
-func Public(data []byte, f Format) []Span {
-	if !f.Known() {
-		return nil
-	}
-	return readText(disk{}, "", data, f).Public()
-}
-
-// Public returns the parts of [File.Kept] that anybody who sees a report may read, like the function [Public], but
-// parses nothing again.
+// mistakes is read as far as possible. The spans are in order and do not touch.
 func (f *File) Public() (list []Span) {
 	t := redact.New(f.data)
 	for k := range f.Items {

@@ -11,7 +11,7 @@ func FuzzPublic(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for _, format := range Formats() {
 			at := -1
-			for _, s := range Public(data, format) {
+			for _, s := range publicOf(data, format) {
 				if s.Start <= at || s.End <= s.Start || s.End > len(data) {
 					t.Fatalf("%s: %v behind %d of %d bytes", format, s, at, len(data))
 				}

@@ -1,10 +1,7 @@
 package reader
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +12,7 @@ import (
 func shownOf(data string, f Format) string {
 	var b strings.Builder
 	at := 0
-	for _, s := range Public([]byte(data), f) {
+	for _, s := range publicOf([]byte(data), f) {
 		if s.Start > at {
 			b.WriteString("_")
 		}
@@ -131,7 +128,7 @@ EOF
 	} {
 		for _, marked := range []string{tt.data, strings.ReplaceAll(tt.data, "\n", "\r\n")} {
 			data := strings.NewReplacer("‹", "", "›", "").Replace(marked)
-			spans := Public([]byte(data), tt.f)
+			spans := publicOf([]byte(data), tt.f)
 			for i := 1; i < len(spans); i++ {
 				if spans[i].Start <= spans[i-1].End {
 					t.Errorf("%s: %v touches %v", tt.f, spans[i], spans[i-1])
@@ -242,24 +239,5 @@ func TestSpokenHidden(t *testing.T) {
 	}
 }
 
-// The trees that were read show the same as those that are parsed for an excerpt.
-func TestPublicOfRead(t *testing.T) {
-	files, err := filepath.Glob("testdata/format/*")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no files: %v", err)
-	}
-	for _, file := range files {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		f := FormatOf(file, data)
-		if f == "" {
-			continue
-		}
-		read := ReadFile(file, data, f)
-		if got, want := read.Public(), Public(read.Kept(), f); !slices.Equal(got, want) {
-			t.Errorf("%s: %v, want %v", file, got, want)
-		}
-	}
-}
+// publicOf returns the public parts of a text as it is, so that they index the text.
+func publicOf(data []byte, f Format) []Span { return readText(disk{}, "", data, f).Public() }

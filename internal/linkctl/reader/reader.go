@@ -127,6 +127,8 @@ type File struct {
 	Operations []Operation
 	// Mirrors are the commands on cluster mirrors of Apache Kafka, early access.
 	Mirrors []MirrorCommand
+	// Deletions are the links and mirror topics that a plan of Terraform deletes.
+	Deletions deletion.List
 
 	name string
 	data []byte
@@ -142,11 +144,7 @@ type File struct {
 	fill        func() *File
 	assignments map[inCommand]link.Offset
 	source
-	deletions
 }
-
-// deletions are the links and mirror topics that a plan of Terraform deletes; see [deletion.In].
-type deletions = deletion.List
 
 // SettingsFiles lists the files that the commands of a script read settings from, as paths from its folder, in no
 // order. Such a file is a part of a definition, and need not be one by itself.
@@ -220,7 +218,7 @@ type found struct {
 	items      []Item
 	operations []Operation
 	mirrors    []MirrorCommand
-	deletions  deletions
+	deletions  deletion.List
 	// forgets is set if a plan of Terraform forgets a link or a mirror topic, which needs no operation.
 	forgets bool
 	// none is the finding for a file without items.
@@ -355,7 +353,7 @@ func (f *found) file(name string, data []byte, src source) *File {
 		m.dollars = f.dollars
 	}
 	out := &File{Items: items, Operations: f.operations, Mirrors: f.mirrors, name: name, data: data, source: src, settings: f.settings, origins: f.origins}
-	out.deletions = f.deletions
+	out.Deletions = f.deletions
 	if f.items == nil && (f.operations != nil || f.mirrors != nil || f.forgets) {
 		out.Items, out.noLink = nil, items
 	}

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func TestSuppressions(t *testing.T) {
@@ -57,30 +55,8 @@ func TestSuppressions(t *testing.T) {
 	}
 }
 
-func TestSuppressionCovers(t *testing.T) {
+func TestOnlyASuppressionWithCodesIsAboutAFile(t *testing.T) {
 	if new(Suppression).File() {
 		t.Error("the zero value is about a file")
-	}
-	lines := Suppression{Line: 1, From: 2, To: 3, Codes: []link.Code{"one"}}
-	file := Suppression{Line: 1, Codes: []link.Code{"one"}}
-	for _, tc := range []struct {
-		s    Suppression
-		code link.Code
-		line int
-		want bool
-	}{
-		{lines, "one", 1, false},
-		{lines, "one", 2, true},
-		{lines, "one", 3, true},
-		{lines, "one", 4, false},
-		{lines, "two", 2, false},
-		{file, "one", 0, true},
-		{file, "one", 9, true},
-		{file, "two", 9, false},
-		{Suppression{}, "", 0, false},
-	} {
-		if got := tc.s.Covers(tc.code, tc.line); got != tc.want {
-			t.Errorf("%+v.Covers(%q, %d) = %v", tc.s, tc.code, tc.line, got)
-		}
 	}
 }
