@@ -179,7 +179,7 @@ func TestWorkOfLinkOutlastsDeletedTopic(t *testing.T) {
 		loop := r.run(c, nil)
 		duty := loop.after(2500 * time.Millisecond).has["t0"].Duties[0]
 
-		r.check(c.Done(t.Context(), duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}))
+		r.check(seam.Of(c).Report(t.Context(), duty.Link, duty.Topic, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}, nil))
 		s := loop.after(time.Minute)
 		if _, ok := s.has[""]; !ok || len(s.has) != 2 || s.stops != 1 {
 			t.Errorf("the host has %d works after %d stops; that of the link: %t", len(s.has), s.stops, ok)

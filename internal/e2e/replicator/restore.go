@@ -28,6 +28,9 @@ func (h *Host) Truncate(ctx context.Context, job *host.Job) (string, error) {
 		return "", err
 	}
 
+	if !t.Exists && saved.Restore == "" && job.Mirror.TopicID != "" { // this restore has not deleted it
+		return "", host.ErrLogMissing
+	}
 	if t.Exists && mayEndBeyond(t.EndOffsets, ends) {
 		if err := m.deleteForRestore(ctx, &t, saved); err != nil {
 			return "", err

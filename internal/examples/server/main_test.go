@@ -219,7 +219,7 @@ func TestOtherRecordsFailTheMirrorTopic(t *testing.T) {
 	c.has("east", "one", "only-east", "more")
 }
 
-func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
+func TestAFailoverOrASecondDeletionEndsATopicWhoseLogIsGone(t *testing.T) {
 	t.Parallel()
 	for _, verb := range []link.Verb{link.Failover, link.TruncateAndRestore} {
 		t.Run(string(verb), func(t *testing.T) {
@@ -242,6 +242,10 @@ func TestAVerbEndsIfTheReportOfADeletionIsLost(t *testing.T) {
 
 			west.log.Delete("orders")
 			c.verb("west", verb)
+			if verb != link.Failover {
+				c.until("the missing log is an alarm", func() bool { return errors.Is(west.monitor.Status().Err(), host.ErrLogMissing) })
+				c.check(west.Delete(t.Context(), "orders", func() error { return nil }))
+			}
 			c.until("the mirror topic is gone", func() bool {
 				_, err := west.links.FindMirror(t.Context(), "orders")
 				return errors.Is(err, store.ErrMirrorNotFound)

@@ -13,6 +13,9 @@ var (
 // ErrSearchSilent means that the search of a restore for expired records has timed out.
 var ErrSearchSilent = errors.New("Source.Describe has not answered a search by timestamp in time")
 
+// ErrLogMissing is ErrLogMissing of package host.
+var ErrLogMissing = errors.New("the topic's log is missing on this cluster; bring its volume back, or delete the topic and mirror it anew")
+
 // The errors of AutoCreateMirror.
 var (
 	// ErrEcho is for a source topic that is itself a mirror topic.
