@@ -1,14 +1,22 @@
 package storetest_test
 
 import (
+	"bytes"
 	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
 	"maps"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
@@ -25,6 +33,47 @@ func TestASoundServicePasses(t *testing.T) {
 	testsize.Checks(t, 50)
 	testsize.Soak(t, 2000)
 	storetest.CheckClient(t, opener(""), storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Failback)
+}
+
+// The same service in another shape: it moves named topics over real HTTP, and one pass does the whole procedure.
+func TestASoundServiceThatBlocksPasses(t *testing.T) {
+	testsize.Checks(t, 10)
+	testsize.Soak(t, 1000)
+	open := func(env *storetest.Env) (storetest.Pass, error) {
+		s, err := openService(env, "")
+		if err != nil {
+			return nil, err
+		}
+		s.only, s.send = env.Select(), overHTTP(env)
+		return func(ctx context.Context) (bool, error) {
+			for {
+				if done, _ := s.Pass(ctx); done { // the next round repeats what has failed
+					return true, nil
+				}
+				if err := env.Sleep(ctx, 30*time.Second); err != nil {
+					return false, err
+				}
+			}
+		}, nil
+	}
+	storetest.CheckClient(t, open, storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Failback)
+}
+
+func overHTTP(env *storetest.Env) func(ctx context.Context, cluster, method, path string, body []byte) (int, []byte, error) {
+	return func(ctx context.Context, cluster, method, path string, body []byte) (int, []byte, error) {
+		req, err := http.NewRequestWithContext(ctx, method, env.URL(cluster)+path, bytes.NewReader(body))
+		if err != nil {
+			return 0, nil, err
+		}
+		req.Header.Set("Content-Type", "application/json")
+		resp, err := http.DefaultClient.Do(req)
+		if err != nil {
+			return 0, nil, err
+		}
+		defer resp.Body.Close()
+		answer, err := io.ReadAll(resp.Body)
+		return resp.StatusCode, answer, err
+	}
 }
 
 // reportOf returns what CheckClient reports.
@@ -68,6 +117,79 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 			}
 			if found < wanted {
 				t.Errorf("%d of 3 seeds find the fault, want %d", found, wanted)
+			}
+		})
+	}
+}
+
+func TestAFailureShrinksToCodeThatFailsAgain(t *testing.T) {
+	setChecks(t, 100)
+	for _, c := range []struct {
+		plant  plant
+		law    string
+		code   string
+		pasted storetest.Scenario
+	}{
+		{"forgets the prefix", "it ends", `{Procedure: "failover", Prefix: true}`, storetest.Scenario{Procedure: "failover", Prefix: true}},
+		{
+			"skips paused topics", "done is true", `{Procedure: "failover", History: clustertest.History{{Kind: clustertest.MovePause}}}`,
+			storetest.Scenario{Procedure: "failover", History: clustertest.History{{Kind: clustertest.MovePause}}},
+		},
+		{
+			"ignores an error of Stop", "one writer", `{Procedure: "failover", Mishaps: []storetest.Mishap{{At: "stop", What: "fail"}}}`,
+			storetest.Scenario{Procedure: "failover", Mishaps: []storetest.Mishap{{At: "stop", What: "fail"}}},
+		},
+	} {
+		t.Run(string(c.plant), func(t *testing.T) {
+			law := fmt.Sprintf("the failover breaks the law %q", c.law)
+			report := reportOf(t, opener(c.plant), storetest.Failover)
+			if code := "storetest.Scenario" + c.code + ".Check(t, open)"; !strings.Contains(report.text, law) || !strings.Contains(report.log, code) {
+				t.Errorf("the report is\n%s\n%s\nwant %s, and %s", report.text, report.log, law, code)
+			}
+
+			c.pasted.Check(t, opener(""))
+			again := &rapidReport{T: t}
+			c.pasted.Check(again, opener(c.plant))
+			if !strings.Contains(again.text, law) {
+				t.Errorf("the pasted scenario reports %q, want %s", again.text, law)
+			}
+		})
+	}
+}
+
+func TestAPassSaysWhatItSkipped(t *testing.T) {
+	setChecks(t, 30)
+	report := reportOf(t, func(env *storetest.Env) (storetest.Pass, error) {
+		if env.Scenario.Prefix {
+			return nil, fmt.Errorf("a prefix: %w", errors.ErrUnsupported)
+		}
+		s, err := openService(env, "")
+		return s.Pass, err
+	}, storetest.Migration)
+
+	for _, want := range []string{"passed 30 tests", "more: open: a prefix", `skipped the law "it ends" in `, "name Failover too", "Env.Select", "Env.DemandMaxLag"} {
+		if report.text != "" || !strings.Contains(report.log, want) {
+			t.Errorf("the report is\n%s\n%s\nwant a pass with %q", report.text, report.log, want)
+		}
+	}
+}
+
+func TestARunThatChecksNothingFails(t *testing.T) {
+	skipsAll := func(*storetest.Env) (storetest.Pass, error) { return nil, errors.ErrUnsupported }
+	for want, c := range map[string]struct {
+		checks     int
+		open       storetest.Open
+		procedures []storetest.Procedure
+	}{
+		"raise -rapid.checks":           {0, opener(""), []storetest.Procedure{storetest.Failover}},
+		"only generated 0 valid":        {1, skipsAll, []storetest.Procedure{storetest.Failover}},
+		"name at least one procedure":   {1, opener(""), nil},
+		`unknown procedure "fail-over"`: {1, opener(""), []storetest.Procedure{"fail-over"}},
+	} {
+		t.Run(want, func(t *testing.T) {
+			setChecks(t, c.checks)
+			if got := reportOf(t, c.open, c.procedures...).text; !strings.Contains(got, want) {
+				t.Errorf("the report is %q, want %q", got, want)
 			}
 		})
 	}

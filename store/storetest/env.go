@@ -166,6 +166,6 @@ func (e *Env) Errorf(format string, args ...any) {
 	e.run.mu.Lock()
 	defer e.run.mu.Unlock()
 	if !e.isKilled {
-		e.run.fail(fmt.Sprintf(format, args...))
+		e.run.fail(format, fmt.Sprintf(format, args...))
 	}
 }

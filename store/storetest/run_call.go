@@ -36,9 +36,16 @@ func (r *run) beginCall(what string, kinds ...string) (affects Mishap, ok bool) 
 		earlier := r.calls[kind]
 		r.calls[kind]++
 		for _, m := range r.scenario.Mishaps {
-			if m.At != kind || earlier < m.Skip || earlier >= m.Skip+max(m.Times, 1) || r.isCured() || r.env.isKilled {
+			if m.At != kind || earlier < m.Skip || earlier >= m.Skip+max(m.Times, 1) || r.env.isKilled {
 				continue
 			}
+			if r.isCured() {
+				if m.What == playMoves || m.What == killPrimary {
+					continue
+				}
+				r.curedAt, r.waits = r.world.Now(), 0 // the client's time begins again
+			}
+
 			switch m.What {
 			case restartBefore:
 				r.note("the client is killed before: %s", what)
