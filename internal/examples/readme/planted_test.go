@@ -16,8 +16,14 @@ import (
 // failureLog keeps the failure that rapid reports, instead of failing the test.
 type failureLog struct {
 	*testing.T
-	text string
+	text, log string
 }
+
+func (f *failureLog) Logf(format string, args ...any) { f.log += fmt.Sprintf(format, args...) }
+
+func (f *failureLog) Failed() bool { return f.text != "" }
+
+func (f *failureLog) FailNow() {}
 
 func (f *failureLog) Errorf(format string, args ...any) { f.text += fmt.Sprintf(format, args...) }
 
@@ -63,5 +69,23 @@ func TestThePropertyFindsAClientThatSkipsPausedTopics(t *testing.T) {
 	}
 	if len(shrunk) != 1 || shrunk[0].Kind != clustertest.MovePause {
 		t.Errorf("the failure shrinks to %#v, want one pause", shrunk)
+	}
+}
+
+// The page on testing shows this failure.
+func TestTheKitFindsAStandbyThatKeepsReversals(t *testing.T) {
+	if err := flag.Set("rapid.nofailfile", "true"); err != nil {
+		t.Fatal(err)
+	}
+	keepsReversals = true
+	defer func() { keepsReversals = false }()
+
+	failure := &failureLog{T: t}
+	storetest.CheckClient(failure, openStandby, storetest.Failover)
+	if want := `the failover breaks the law "it ends"`; !strings.Contains(failure.text, want) {
+		t.Errorf("the kit reports %q, want a failure with %q", failure.text, want)
+	}
+	if want := `storetest.Scenario{Procedure: "failover", Unfinished: "reverse-and-start-mirror"}.Check(t, open)`; !strings.Contains(failure.log, want) {
+		t.Errorf("the kit logs %s, want %s", failure.log, want)
 	}
 }
