@@ -163,7 +163,7 @@ func drawCall(t *rapid.T, id string) store.Call {
 	case 15, 16, 17:
 		change := rapid.SampledFrom([]link.ConfigChange{
 			link.SetConfig("cluster.link.paused", "false"), link.SetConfig("cluster.link.paused", "true"), link.DeleteConfig("cluster.link.paused"),
-			link.SetConfig("cluster.link.prefix", "q."), link.SetConfig("acl.sync.ms", "0"),
+			link.SetConfig("cluster.link.prefix", "q."), link.DeleteConfig("cluster.link.prefix"), link.SetConfig("acl.sync.ms", "0"),
 			link.SetConfig("sasl.jaas.config", loginWith(secretMark+"2")), link.SetConfig("sasl.jaas.config", secretMark),
 		}).Draw(t, "change")
 		call.Operation, call.Body = link.OpAlterConfigs, link.NewAlterConfigsRequest(change).AppendJSON(nil)

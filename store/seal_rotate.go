@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -25,8 +26,9 @@ type ResealOptions struct {
 // The error matches [ErrSealed] if a secret of a link is stored unencrypted and TakeClear is not set.
 //
 // It can run at any time, also in several processes, and can be interrupted and repeated.
-// Watches do not show it. The backend may keep older revisions for its watches, or in
-// free space of its files.
+// Watches do not show it. Afterwards no present record has the clear text of what a [Keyring] seals.
+// But the backend may keep older revisions for its watches, or in free space of its files, so change
+// the passwords that were stored unencrypted.
 func (c *Cluster) Reseal(ctx context.Context, opts *ResealOptions) (int, error) {
 	if c.sealer == nil {
 		return 0, ctx.Err()
@@ -64,6 +66,12 @@ func (c *Cluster) Reseal(ctx context.Context, opts *ResealOptions) (int, error) 
 				written++
 			}
 		}
+		if err := c.collectSome(ctx, math.MaxInt); err != nil { // the topics of deleted links have secrets too
+			return err
+		}
+		if err := c.clearLastNote(ctx, current); err != nil {
+			return err
+		}
 		for _, rec := range keys {
 			_, err := c.backend.Commit(ctx, kv.Txn{
 				If:  []kv.Condition{{Key: rec.Key, Revision: rec.Revision}},
@@ -80,7 +88,7 @@ func (c *Cluster) Reseal(ctx context.Context, opts *ResealOptions) (int, error) 
 
 func (c *Cluster) resealLink(ctx context.Context, name, current string, open func(context.Context, *linkRecord) ([]link.Config, error)) (did bool, err error) {
 	needsSeal := func(config link.Config) bool {
-		return mustSeal(config) || outdated(config) || isSealedWithOther(config, current)
+		return mustSeal(config) || outdated(config) || isSealedWithOther(config, current) || hasHiddenName(config)
 	}
 	r, err := c.readLink(ctx, name)
 	if err != nil || !slices.ContainsFunc(r.Configs, needsSeal) {
@@ -89,6 +97,9 @@ func (c *Cluster) resealLink(ctx context.Context, name, current string, open fun
 	if r.Configs, err = open(ctx, &r); err != nil {
 		return false, err
 	}
+	for i := range r.Configs {
+		r.Configs[i].Name = shownName(r.Configs[i].Name) // a name is never sealed
+	}
 	t := kv.Txn{If: []kv.Condition{{Key: c.key(keyLink, name), Revision: r.Revision}}}
 	if err := c.seal(ctx, &r, &t); err != nil {
 		return false, err
@@ -96,6 +107,33 @@ func (c *Cluster) resealLink(ctx context.Context, name, current string, open fun
 	t.Ops = append(t.Ops, kv.Op{Key: c.key(keyLink, name), Value: r.encode()})
 	_, err = c.backend.Commit(ctx, t)
 	return err == nil, err
+}
+
+// eventResealed is the event of a note that stands for no change. Its kind is noteReset, so a watch of a version that
+// does not know it starts again.
+const eventResealed = "resealed"
+
+// clearLastNote replaces the note of the newest change if that has a former record of a mirror topic with secrets that are
+// not sealed with the current key.
+func (c *Cluster) clearLastNote(ctx context.Context, current string) error {
+	var t kv.Txn
+	rec, err := c.readWithCondition(ctx, &t, c.lastNoteKey)
+	if err != nil || rec.Revision == 0 {
+		return err
+	}
+	n, err := decodeNote(rec.Value)
+	if err == nil && (n.kind != noteMirror || len(n.before) == 0) {
+		return nil
+	}
+	if err == nil { // a damaged note is replaced too, because it may have anything
+		if m, err := decodeMirror(n.topic, n.before); err == nil && !m.needsReseal(current) {
+			return nil
+		}
+	}
+
+	t.Ops = []kv.Op{c.noteOp(ctx, &changeNote{kind: noteReset, event: eventResealed})}
+	_, err = c.backend.Commit(ctx, t)
+	return err
 }
 
 // isSealedWithOther reports whether a config is sealed, but not with the key keyID. A damaged value counts as such.

@@ -96,10 +96,16 @@ func (c *Cluster) openTopicConfig(ctx context.Context, m *mirrorRecord, config l
 	return link.NewSecret(string(plain)), nil
 }
 
+// needsReseal reports whether a record, as it was decoded, has a secret that is not sealed with the current key.
+func (r *mirrorRecord) needsReseal(current string) bool {
+	return slices.ContainsFunc(r.Configs, func(config link.Config) bool {
+		return mustSealOfTopic(config) || isSealedWithOther(config, current) || hasHiddenName(config)
+	})
+}
+
 // resealTopics seals with the current key all secrets in the mirror topics of a link
 // that are unencrypted or sealed with another key.
 func (c *Cluster) resealTopics(ctx context.Context, l *linkRecord, current string) (did bool, err error) {
-	old := func(config link.Config) bool { return mustSealOfTopic(config) || isSealedWithOther(config, current) }
 	for rec, err := range c.scan(ctx, c.key(keyMirror, l.ID.String(), "")) {
 		if err != nil {
 			return did, err
@@ -109,7 +115,7 @@ func (c *Cluster) resealTopics(ctx context.Context, l *linkRecord, current strin
 			c.logSkipped(ctx, rec.Key, err)
 			continue
 		}
-		if !slices.ContainsFunc(m.Configs, old) {
+		if !m.needsReseal(current) {
 			continue
 		}
 		m.setFromLink(l)

@@ -30,7 +30,7 @@ func secretTopic(t *testing.T, b kv.Backend, keys store.Keyring) *store.Cluster 
 	return c
 }
 
-func withAgreeable(t *testing.T, b kv.Backend, keys store.Keyring) *store.Cluster {
+func withAgreeable(t testing.TB, b kv.Backend, keys store.Keyring) *store.Cluster {
 	t.Helper()
 	opts := &store.Options{Dialer: dialer{agreeable()}}
 	if keys != nil {

@@ -29,9 +29,7 @@ var valuesWithSecrets = map[string]struct {
 
 func exportOf(t *testing.T, c *store.Cluster, sealed bool) string {
 	t.Helper()
-	var b strings.Builder
-	wantErrorIs(t, c.Export(t.Context(), &b, &store.ExportOptions{Sealed: sealed}), nil)
-	return b.String()
+	return export(t, c, &store.ExportOptions{Sealed: sealed})
 }
 
 func setConfigs(t *testing.T, c *store.Cluster, changes ...link.ConfigChange) error {
