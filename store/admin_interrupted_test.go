@@ -173,6 +173,17 @@ func TestAnInterruptedExportFails(t *testing.T) {
 	wantValue(t, "the records", fmt.Sprint(dump(t, b)), fmt.Sprint(before))
 }
 
+func TestAnExportSucceedsWhileTheStoreChanges(t *testing.T) {
+	b := faultkv.New(newBackend())
+	c := withSecrets(t, b, nil, 1)
+	want := exportOf(t, c, false)
+
+	b.Before(faultkv.Reads, func(ctx context.Context, _ faultkv.Call) error {
+		return second(b.Inner().Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: "c/other/n", Value: []byte("x")}}}))
+	})
+	wantValue(t, "the export", exportOf(t, c, false), want)
+}
+
 // recordsWith returns the keys of the present records that contain a text.
 func recordsWith(t *testing.T, b kv.Backend, text string) (keys []string) {
 	page, err := b.Scan(t.Context(), kv.Range{Limit: 1 << 20})
