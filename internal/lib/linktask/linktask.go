@@ -3,6 +3,8 @@
 package linktask
 
 import (
+	"iter"
+	"maps"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -65,9 +67,33 @@ func New(l linkconfig.Values, prefix string) *Rules {
 // Err returns why the filters of a task can't be read, or nil.
 func (r *Rules) Err(task link.TaskName) error { return r.unreadable[task] }
 
-// SelectsTopic reports whether a topic of the other cluster gets a mirror topic, unless it is an [Echo] (T2).
-func (r *Rules) SelectsTopic(name string) bool {
-	return r.topics.Selects(name) && !link.InternalTopic(name)
+// TopicsToMirror returns the sorted topics of the other cluster for which auto-create asks the store: those that the
+// filters select (T2), except internal topics and those that the link mirrors already, also by a stopped mirror topic.
+// The store then rejects each [Echo].
+//
+// mirrored yields the source topics of the link's mirror topics. Their own names don't count, because the link's prefix
+// may have changed. It is read only as far as needed.
+func (r *Rules) TopicsToMirror(topics []string, mirrored iter.Seq2[string, error]) ([]string, error) {
+	wanted := map[string]bool{}
+	for _, name := range topics {
+		if r.topics.Selects(name) && !link.InternalTopic(name) {
+			wanted[name] = true
+		}
+	}
+	if len(wanted) == 0 {
+		return nil, nil
+	}
+
+	for name, err := range mirrored {
+		if err != nil {
+			return nil, err
+		}
+		delete(wanted, name)
+		if len(wanted) == 0 {
+			break
+		}
+	}
+	return slices.Sorted(maps.Keys(wanted)), nil
 }
 
 // Echo reports whether auto-create skips a source topic that is itself a mirror topic, also a stopped one: if it
