@@ -78,4 +78,6 @@ var Variations = []func(*Input){
 	func(o *Input) { o.Seen.Loss = link.LossProved },
 	func(o *Input) { o.Seen.Loss = link.LossAccepted },
 	func(o *Input) { o.Seen.Diverged = true },
+	func(o *Input) { o.Seen.EndOffsets = []int64{1 << 50, 1 << 50} },
+	func(o *Input) { o.Event.Transition = link.TaskRemoteMirrorNotFound },
 }
