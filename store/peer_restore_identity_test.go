@@ -64,6 +64,60 @@ func TestARestoreNeedsTheTopicThatWasMirrored(t *testing.T) {
 	}
 }
 
+func TestNoRestoreOfATopicWhoseIDIsUnknown(t *testing.T) {
+	runScripted(t, "until the id is back", func(t *testing.T, s *scripted) {
+		s.makeRestorable()
+		s.must(s.cluster.PeerTopic(t.Context(), scriptedLinkID, "T")) // so the cluster knows that its topics have ids
+		s.local.ID = ""
+		_, err := s.alter(link.TruncateAndRestore)
+		wantErrorIs(t, err, fsm.ErrRejected)
+		wantPhrase(t, err, "is unknown now")
+		wantValue(t, "status after the rejection", s.mirror().Status, "")
+
+		s.local.ID = "here"
+		s.must(s.alter(link.TruncateAndRestore))
+		s.fenceAndFindOffsets()
+		s.must(s.report(fsm.MirrorEvent{Name: fsm.EventTruncated}))
+		wantValue(t, "status", s.mirror().Status, link.MirrorActive)
+	})
+}
+
+// The mirror topic has lost its log, and was copied again into a log with another id before its failover.
+func TestARestoreFromALogThatWasCopiedAgain(t *testing.T) {
+	created := fsm.MirrorEvent{Name: fsm.EventPartitionsAdded}
+	for name, c := range map[string]struct {
+		reports []fsm.MirrorEvent
+		stop    fsm.MirrorEvent
+		want    error
+	}{
+		"the new log was reported":   {[]fsm.MirrorEvent{created}, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{9}}, nil},
+		"the stop reads the new log": {nil, fsm.MirrorEvent{Name: fsm.EventDrained}, nil},
+		"nothing vouches for it":     {nil, fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{9}}, fsm.ErrRejected},
+	} {
+		var stopped store.PeerTopic
+		runScripted(t, name+", the failover", func(t *testing.T, s *scripted) {
+			s.makeActive()
+			s.must(s.report(created))
+			s.local.ID = "copied-again"
+			for _, e := range c.reports {
+				s.must(s.report(e))
+			}
+			s.must(s.alter(link.Failover))
+			s.must(s.report(c.stop))
+
+			var err error
+			stopped, err = s.cluster.PeerTopic(t.Context(), scriptedLinkID, "T")
+			wantErrorIs(t, err, nil)
+		})
+		runScripted(t, name+", the restore of its source", func(t *testing.T, s *scripted) {
+			s.makeOrdinary()
+			s.local.ID, *s.peer.Topic = "there", stopped
+			_, err := s.alter(link.TruncateAndRestore)
+			wantErrorIs(t, err, c.want)
+		})
+	}
+}
+
 func TestARestoreWaitsIfItsTopicsChangeAfterTheRequest(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit func(*scripted)

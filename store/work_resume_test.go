@@ -87,3 +87,45 @@ func TestAnOutdatedDutyDoesNotStandForATruncation(t *testing.T) {
 		wantValue(t, "status", s.mirror().Status, link.MirrorPendingRestore)
 	})
 }
+
+func TestATruncationIsNotResumedIfTheLogIsUnreadable(t *testing.T) {
+	runScripted(t, "nor is it interrupted", func(t *testing.T, s *scripted) {
+		s.makeRestoring()
+		s.fenceAndFindOffsets()
+		s.localErr = errNoRoute
+
+		if may, err := s.seam().MayResume(t.Context(), s.duty(fsm.Truncate)); may || err == nil {
+			t.Errorf("MayResume returns %v, %v; want false and an error", may, err)
+		}
+		wantValue(t, "status", s.mirror().Status, link.MirrorPendingRestore)
+	})
+}
+
+// The restore is requested for the peer's stop number 5.
+func TestARestoreIsInterruptedIfThePeerIsNoLongerAhead(t *testing.T) {
+	for sequence, want := range map[uint32]link.MirrorStatus{3: link.MirrorFailed, 4: link.MirrorFailed, 5: link.MirrorPendingRestore} {
+		runScripted(t, fmt.Sprint("stop ", sequence), func(t *testing.T, s *scripted) {
+			s.makeRestorable()
+			s.peer.Topic.Sequence, s.peer.Topic.HighSequence = 5, 5
+			s.must(s.alter(link.TruncateAndRestore))
+
+			s.peer.Topic.Sequence, s.peer.Topic.HighSequence = sequence, sequence
+			s.fenceAndFindOffsets()
+			wantValue(t, "status", s.mirror().Status, want)
+		})
+	}
+}
+
+// Only the store itself knows that a restore is unconfirmed, or that a source is ahead.
+func TestAReportCannotClaimLostData(t *testing.T) {
+	runScripted(t, "an unconfirmed restore", func(t *testing.T, s *scripted) {
+		s.makeRestoring()
+		s.must(s.report(fsm.MirrorEvent{Name: fsm.EventSourceFailed, Facts: fsm.Unconfirmed}))
+		wantValue(t, "status", s.mirror().Status, link.MirrorPendingSetupForRestore)
+	})
+	runScripted(t, "a source that is ahead", func(t *testing.T, s *scripted) {
+		s.makeActive()
+		s.must(s.report(fsm.MirrorEvent{Name: fsm.EventSourceBack, Facts: fsm.SourceAhead, Sequence: 8}))
+		wantValue(t, "sequence number", s.mirror().State.Sequence, 0)
+	})
+}
