@@ -3,7 +3,6 @@ package bench
 import (
 	"flag"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,7 +13,7 @@ import (
 	"time"
 )
 
-var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll, FailoverRatio and ReverseAll also measure, such as 0f34ed4; needs git and tar")
+var releasedCommit = flag.String("released", "", "an earlier commit that FailoverAll, FailoverRatio and ReverseAll also measure, such as 54e850a6; needs git and tar")
 
 func init() { failoverWays = append(failoverWays, failoverWay{"released", loopOfRelease}) }
 
@@ -35,20 +34,12 @@ func extractRelease(b *testing.B) string {
 	return dir
 }
 
-func copyFile(b *testing.B, from, to string) {
-	source, err := os.ReadFile(from)
-	must(b, err)
-	must(b, os.WriteFile(to, source, 0o600))
-}
-
-// loopOfRelease copies failover_test.go into the files of an earlier commit, and measures its loop there.
+// loopOfRelease measures the way "loop" of an earlier commit: a server that commits each topic by itself. It skips b for
+// a commit without that way.
 func loopOfRelease(b *testing.B, on failoverBackend, topics int) expense {
 	module := filepath.Join(extractRelease(b), "internal", "bench")
-	copyFile(b, "failover_test.go", filepath.Join(module, "failover_test.go"))
-
 	text := output(b, module, "go", "test", "-trimpath", "-run=^$", "-benchtime=1x", "-timeout=0",
-		fmt.Sprintf("-bench=^BenchmarkFailoverAll$/^%s$//^loop$", on.name),
-		fmt.Sprint("-topics=", topics), fmt.Sprint("-workers=", *loopWorkers))
+		fmt.Sprintf("-bench=^BenchmarkFailoverAll$/^%s$//^loop$", on.name), fmt.Sprint("-topics=", topics))
 	return parseExpense(b, text)
 }
 

@@ -1,16 +1,12 @@
 package bench
 
-// This file must also compile in the commits that -released names, so it uses only their API.
-
 import (
 	"context"
-	"errors"
 	"flag"
 	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -25,10 +21,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-var (
-	failoverTopics = flag.String("topics", "200", "numbers of mirror topics for FailoverAll and ReverseAll, with commas between them")
-	loopWorkers    = flag.Int("workers", 64, "goroutines that report duties in FailoverAll's own loop over Work")
-)
+var failoverTopics = flag.String("topics", "200", "numbers of mirror topics for FailoverAll and ReverseAll, with commas between them")
 
 // failoverBackend opens an empty backend, and closes it when b ends.
 type failoverBackend struct {
@@ -59,7 +52,7 @@ type failoverWay struct {
 	measure func(b *testing.B, on failoverBackend, topics int) expense
 }
 
-var failoverWays = []failoverWay{{"bare", writeBare}, {"loop", hostedBy(openLoop)}}
+var failoverWays = []failoverWay{{"bare", writeBare}}
 
 // expense is elapsed time, and the CPU time of the process meanwhile.
 type expense struct{ elapsed, computed time.Duration }
@@ -257,46 +250,4 @@ func checkWritable(b *testing.B, c *store.Cluster, topics int) {
 	if writable != topics {
 		b.Fatalf("%d of %d topics are writable", writable, topics)
 	}
-}
-
-func openLoop(b *testing.B, s hostSetup) (*store.Cluster, func(context.Context) error) {
-	c, err := store.New("east", s.backend, &store.Options{Unencrypted: true, Host: "host-1", Dialer: s.dialer, Metrics: s.metrics})
-	must(b, err)
-	return c, func(ctx context.Context) error { return loopOverWork(ctx, c, s.fetching) }
-}
-
-// loopOverWork is a host without package store/host, and so without batches. It begins again after
-// an error, and repeats a report while its duty is due, because 0f34ed4 needs both to finish.
-func loopOverWork(ctx context.Context, c *store.Cluster, fetching func()) error {
-	var reports sync.WaitGroup
-	defer reports.Wait()
-	workers := make(chan struct{}, *loopWorkers)
-	report := func(d store.Duty) {
-		workers <- struct{}{}
-		defer func() { <-workers }()
-		for due := true; due && ctx.Err() == nil; {
-			if _, err := c.Done(ctx, d, stoppedAt); err == nil {
-				return
-			}
-			still, err := seam.Of(c).Due(ctx, d)
-			due = still || err != nil
-		}
-	}
-
-	for ctx.Err() == nil {
-		for w, err := range seam.Of(c).Work(ctx, nil) {
-			if errors.Is(err, kv.ErrClosed) || errors.Is(err, store.ErrInvalidRequest) {
-				return err
-			}
-			for _, d := range w.Duties {
-				switch d.Kind {
-				case fsm.Fetch:
-					fetching()
-				case fsm.StopLocally:
-					reports.Go(func() { report(d) })
-				}
-			}
-		}
-	}
-	return nil
 }
