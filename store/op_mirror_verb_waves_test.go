@@ -140,9 +140,9 @@ func TestAHostAsksAboutTopicsConcurrentlyWithoutBatches(t *testing.T) {
 		peer := &distantPeer{Peer: fake.Peer{ID: new("b")}, transport: transport{trip: time.Second}}
 		peer.LinkHalf = &store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
 		peer.Topic = &store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1}
-		cluster, err := store.New("a", newBackend(), &store.Options{Dialer: peer, MaxBatch: 1})
+		cluster, err := store.New("a", newBackend(), &store.Options{Host: "host-1", Dialer: peer, MaxBatch: 1})
 		matches(t, err, nil)
-		seam.Of(cluster).AllowBatches()
+		(&scripted{t: t}).startWork(seam.Of(cluster).Work(t.Context(), nil))
 		matches(t, second(cluster.CreateLink(t.Context(), "L", bidirectional("b"), nil)), nil)
 
 		peer.inUse = make(chan struct{}, 10)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -16,7 +17,7 @@ func TestARequestWaitsBrieflyForItsFence(t *testing.T) {
 	const ms = time.Millisecond
 	fenced := store.PeerReply{Status: link.MirrorPendingMirror, Sequence: 1}
 	for name, c := range map[string]struct {
-		batches, repeated    bool
+		waits, repeated      bool
 		timeout, fencedAfter time.Duration
 		want                 store.PeerReply
 	}{
@@ -25,15 +26,12 @@ func TestARequestWaitsBrieflyForItsFence(t *testing.T) {
 		"within half of the caller's time": {true, false, 100 * ms, 49 * ms, fenced},
 		"after half of the caller's time":  {true, false, 100 * ms, 51 * ms, store.PeerReply{}},
 		"a repeated request":               {true, true, time.Minute, ms, store.PeerReply{}},
-		"without AllowBatches":             {false, false, time.Minute, ms, store.PeerReply{}},
+		"in virtual time":                  {false, false, time.Minute, ms, store.PeerReply{}},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			s.makeOrdinary()
-			s.startWork(s.seam().Work(t.Context(), nil))
+			s.startWork(s.seam().Work(t.Context(), &seam.WorkOptions{InVirtualTime: !c.waits}))
 			request := store.PeerRequest{LinkID: scriptedLinkID, Topic: "T", Event: fsm.EventPeerReverse, Sequence: 1}
-			if c.batches {
-				s.seam().AllowBatches()
-			}
 			if c.repeated {
 				s.must(s.receive(request))
 			}

@@ -45,6 +45,7 @@ func TestInternalErrorsAreLogged(t *testing.T) {
 	}
 
 	runScripted(t, "once for each cause, whatever topic it names", func(t *testing.T, s *scripted) {
+		s.restart(func(o *store.Options) { o.MaxBatch = 1 })
 		create(s, "e", "orders.eu", "other")
 		s.backend.ReplaceCommit(func(_ context.Context, txn kv.Txn) (kv.Revision, error) {
 			if key := txn.If[1].Key; !strings.HasSuffix(key, "/other") {

@@ -113,7 +113,6 @@ func (s *batchScene) open(b kv.Backend, opts store.Options) *store.Cluster {
 	opts.Dialer, opts.Rand = dialer{source}, strings.NewReader("the id of link L")
 	c, err := store.New("a", b, &opts)
 	s.must(err)
-	seam.Of(c).AllowBatches()
 	return c
 }
 
@@ -244,8 +243,8 @@ func TestFailoverOfAll(t *testing.T) {
 // withAndWithoutBatches has values of MaxBatch for a batchScene.
 var withAndWithoutBatches = map[string]int{"batches": 0, "one by one": 1}
 
-func TestBatchesMustBeAskedFor(t *testing.T) {
-	for name, row := range map[string]struct{ maxBatch, commits int }{"default": {0, 10}, "MaxBatch": {100, 1}} {
+func TestBatchesNeedNoHost(t *testing.T) {
+	for name, row := range map[string]struct{ maxBatch, commits int }{"default": {0, 1}, "100": {100, 1}, "5": {5, 2}, "off": {1, 10}} {
 		t.Run(name, func(t *testing.T) {
 			s := newBatchScene(t, 10, store.Options{})
 			var err error
