@@ -11,7 +11,7 @@ import (
 )
 
 // Collect deletes the remaining mirrors of deleted links, and the records of an
-// interrupted import. New and each Tick do a part of the work, so that neither is slow.
+// interrupted import. New and a running host do parts of the work, so that neither is slow.
 // It may run at any time except during an import, and in several processes at once.
 func (c *Cluster) Collect(ctx context.Context) error {
 	if err := c.undoImport(ctx); err != nil {

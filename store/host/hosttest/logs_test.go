@@ -102,7 +102,7 @@ func TestFaultsOfLogs(t *testing.T) {
 		{"EndOffsets follows the last record", "logs/compaction", "EndOffsets of west returns the end offset 1"},
 		{"EndOffsets follows the last record", "logs/transactions", "EndOffsets of west returns the end offset 2"},
 
-		{"topics have no ids", "logs/guards", "returns no ID"},
+		{"topics have no ids", "logs/guards", "must set TopicInfo.ID"},
 		{"topics are created without the gate", "logs/guards", "CreateTopic of west succeeds"},
 		{"partitions are added without the gate", "logs/guards", "SetPartitions of west succeeds"},
 		{"records are deleted without the gate", "logs/guards", "DeleteRecords of west succeeds"},
