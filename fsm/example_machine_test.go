@@ -63,25 +63,31 @@ func ExampleNewMirrorMachine() {
 func ExampleTable_LooplabEvents() {
 	table := fsm.Mirror()
 	topic := looplab.NewFSM("ACTIVE", table.LooplabEvents(), looplab.Callbacks{
-		"after_promote": func(_ context.Context, e *looplab.Event) { fmt.Println("promoted:", e.Dst) },
-		"enter_STOPPED": func(context.Context, *looplab.Event) { fmt.Println("producers may write") },
+		"before_failover": func(_ context.Context, e *looplab.Event) { e.Cancel(errors.New("not during a freeze")) },
+		"after_promote":   func(_ context.Context, e *looplab.Event) { fmt.Println("promoted:", e.Dst) },
+		"enter_STOPPED":   func(context.Context, *looplab.Event) { fmt.Println("producers may write") },
 	})
 	state := fsm.MirrorState{Status: link.MirrorActive} // looplab keeps only the status
 	fire := func(e fsm.MirrorEvent, seen fsm.Observation) {
 		e = fsm.DeriveMirrorEvent(e, state, fsm.HalfState{Health: fsm.Healthy}, fsm.HalfConfigOf(nil), seen)
 		name, err := table.LooplabEvent(fsm.State(topic.Current()), e.Name, fsm.MirrorFacts(state, e, fsm.SafePolicy()))
 		if name != "" {
-			state, _ = fsm.StepMirror(state, e, fsm.SafePolicy())
-			err = topic.Event(context.Background(), name)
+			err = topic.Event(context.Background(), name) // with an expired context, looplab would reject all later events
 		}
-		if err != nil {
+		if _, keepsStatus := errors.AsType[looplab.NoTransitionError](err); err != nil && !keepsStatus {
 			fmt.Println(err)
+			return
 		}
+		state, _ = fsm.StepMirror(state, e, fsm.SafePolicy()) // only now, because a callback may refuse the event
 	}
 
+	fire(fsm.MirrorEvent{Name: fsm.EventFailover}, fsm.Observation{})
+	fmt.Println("stored:", state.Status)
 	fire(fsm.MirrorEvent{Name: fsm.EventPromote}, fsm.Observation{})
 	fire(fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{42}}, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true})
 	// Output:
+	// transition canceled with error: not during a freeze
+	// stored: ACTIVE
 	// promoted: PENDING_STOPPED
 	// producers may write
 }

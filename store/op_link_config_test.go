@@ -245,7 +245,8 @@ func TestConfigListing(t *testing.T) {
 			if bare := bytes.Contains(d.AppendJSON(nil), []byte(`"read_only":`)); bare != (product == link.Platform) {
 				t.Errorf("%s: %s has bare names: %v", product, d.Name, bare)
 			}
-			if d.IsDefault != (d.Source == link.SourceDefault) || d.IsDefault == (d.Name == "bootstrap.servers") {
+			isSet := d.Name == "bootstrap.servers" || d.Name == "remote.link.connection.mode" && product == link.Platform
+			if d.IsDefault != (d.Source == link.SourceDefault) || d.IsDefault == isSet {
 				t.Errorf("%s: default %v, source %s", d.Name, d.IsDefault, d.Source)
 			}
 		}

@@ -398,3 +398,25 @@ func TestGraphHints(t *testing.T) {
 		})
 	}
 }
+
+func TestCyclesOfNamedMirrorTopics(t *testing.T) {
+	named := func(from, to, prefix string, topics ...string) GraphLink {
+		return GraphLink{Name: from + "-" + to, From: from, To: to, Prefix: prefix, Mirrors: topics}
+	}
+	for name, c := range map[string]struct {
+		links []GraphLink
+		want  string
+	}{
+		"there and back":      {[]GraphLink{named("a", "b", "", "orders"), named("b", "a", "", "bills", "orders")}, "graph-named-cycle"},
+		"three clusters":      {[]GraphLink{named("a", "b", "", "orders"), named("b", "c", "", "orders"), named("c", "a", "", "orders")}, "graph-named-cycle"},
+		"one by auto-create":  {[]GraphLink{named("a", "b", "", "orders"), named("b", "c", "", "orders"), {From: "c", To: "a", Topics: everyTopic}}, "graph-cycle"},
+		"other topics":        {[]GraphLink{named("a", "b", "", "orders"), named("b", "a", "", "bills")}, ""},
+		"a chain":             {[]GraphLink{named("a", "b", "", "orders"), named("b", "c", "", "orders")}, ""},
+		"with prefixes":       {[]GraphLink{named("a", "b", "a.", "orders"), named("b", "a", "b.", "orders")}, ""},
+		"back under a prefix": {[]GraphLink{named("a", "b", "", "orders"), named("b", "a", "b.", "orders")}, ""},
+	} {
+		if got := codesOf(Graph(c.links)); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

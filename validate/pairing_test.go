@@ -27,8 +27,8 @@ var pairingRows = map[string]string{
 	"P43": "read-only-key", "P45": "group-prefix-bidirectional", "P46": "acl-sync-with-prefix", "P47": "sync-without-filter",
 	"P50": "mirror-renamed mirrors-name-without-prefix", "P51": "graph-prefix-taken", "P52": "prefix-length prefix-characters mirror-name-length",
 	"P53": "pair-same-prefix", "P54": "reverse-with-prefix restore-with-prefix", "P55": "graph-chain-with-prefix",
-	"P60": "graph-topic-taken graph-topic-contested graph-prefix-met", "P61": "graph-cycle", "P63": "pair-echo graph-echo",
-	"P65": "graph-cycle graph-echo", "P66": "pair-offsets-both-ways graph-offsets-both-ways", "P67": "graph-reverse-in-chain",
+	"P60": "graph-topic-taken graph-topic-contested graph-prefix-met", "P61": "graph-cycle graph-named-cycle", "P63": "pair-echo graph-echo",
+	"P65": "graph-cycle graph-named-cycle graph-echo", "P66": "pair-offsets-both-ways graph-offsets-both-ways", "P67": "graph-reverse-in-chain",
 	"P71": "bidirectional-too-old", "P72": "source-initiated-too-old",
 }
 
@@ -37,6 +37,7 @@ var pairingUnseen = map[string]string{
 	"P1": "legal", "P2": "legal", "P3": "legal", "P4": "legal", "P9": "legal", "P18": "legal", "P62": "legal", "P64": "legal",
 	"P35": "contradicts P31 and the rest of its own source",
 	"P44": "says what pausing reaches; nothing is wrong",
+	"P48": "about listings, which Compare reads",
 	"P70": "no definition says which type of cluster it goes to",
 	"P73": "no definition says whether a cluster runs on KRaft",
 	"P74": "no definition says the release of the source",
@@ -52,7 +53,7 @@ var pairingUnseen = map[string]string{
 // Every row is held by a rule, or has its reason.
 func TestPairingRows(t *testing.T) {
 	var rows []string
-	for _, span := range [][2]int{{1, 19}, {20, 28}, {30, 35}, {40, 47}, {50, 55}, {60, 67}, {70, 81}} {
+	for _, span := range [][2]int{{1, 19}, {20, 28}, {30, 35}, {40, 48}, {50, 55}, {60, 67}, {70, 81}} {
 		for n := span[0]; n <= span[1]; n++ {
 			rows = append(rows, fmt.Sprint("P", n))
 		}

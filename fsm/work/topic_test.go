@@ -9,7 +9,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/work"
-	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func (c *cluster) DeleteLog(ctx context.Context, t fsm.Topic) error {
@@ -167,7 +166,7 @@ func TestCreateTopicContinuesTheNumbersOfADeletedTopic(t *testing.T) {
 	}
 }
 
-func TestWithoutAFunctionOnlyMirrorTopicsAreCreated(t *testing.T) {
+func TestWithoutAFunctionNothingIsCreatedInAnOldLog(t *testing.T) {
 	for name, unset := range map[string]func(*cluster){
 		"never set": func(c *cluster) { c.worker = work.New(c, c, c) },
 		"nil":       func(c *cluster) { c.worker.SetDeleteLog(nil) },
@@ -184,10 +183,11 @@ func TestWithoutAFunctionOnlyMirrorTopicsAreCreated(t *testing.T) {
 			w.wantNoCall("west.SaveTopic")
 
 			w.must(w.west.fire(fsm.EventDeleteTopic))
-			w.must(w.create(orders).request())
-			if !w.west.is(link.MirrorActive)() {
-				w.fatalf("want an ACTIVE mirror topic")
+			w.calls = nil
+			if err := w.create(orders).request(); err == nil || !strings.Contains(err.Error(), "SetDeleteLog") {
+				w.fatalf("a mirror topic with the deleted name gets the error %v, want one that names SetDeleteLog", err)
 			}
+			w.wantNoCall("west.SaveTopic")
 		})
 	}
 }

@@ -169,6 +169,7 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 	}
 	n.store = c
 	seam.Of(c).RejectSecretURLs()
+	seam.Of(c).ListRemoteMode()
 	if err := n.refresh(context.Background()); err != nil {
 		return nil, err
 	}
