@@ -36,7 +36,20 @@ type cluster struct {
 	other *cluster
 }
 
-func (c *cluster) worker() *work.Worker { return work.New(c, c, c) }
+func (c *cluster) worker() *work.Worker {
+	w := work.New(c, c, c)
+	w.SetDeleteLog(c.deleteLog)
+	return w
+}
+
+func (c *cluster) deleteLog(_ context.Context, t fsm.Topic) error {
+	if err := c.admit(t); err != nil {
+		return err
+	}
+	clear(c.Log.Records)
+	c.Log.Start = 0
+	return nil
+}
 
 func (c *cluster) has(trouble string) bool { return slices.Contains(c.Troubles, trouble) }
 
