@@ -195,3 +195,37 @@ func TestNothingBesides(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckFailsOnlyForWhatWouldDoHarmOnAnyServer(t *testing.T) {
+	entry := func(name, pattern, kind string) string {
+		return `{"name":"` + name + `","patternType":"` + pattern + `","filterType":"` + kind + `"}`
+	}
+	autoCreate := func(enable string, entries ...string) string {
+		return "bootstrap.servers=east.example.com:9092\nauto.create.mirror.topics.enable=" + enable +
+			"\nauto.create.mirror.topics.filters={\"topicFilters\":[" + strings.Join(entries, ",") + "]}\n"
+	}
+	verb := func(path, body string) string {
+		return "curl -u k:s -H 'Content-Type: application/json' 'https://x.example.com/kafka/v3/clusters/lkc-west/links/dr/mirrors:" + path + "' -d '" + body + "'\n"
+	}
+	all, pii := entry("*", "LITERAL", "INCLUDE"), entry("pii.*", "LITERAL", "EXCLUDE")
+	for name, c := range map[string]struct {
+		format, text string
+		code         int
+	}{
+		"an EXCLUDE that excludes nothing": {"properties", autoCreate("true", all, pii), exitInvalid},
+		"nothing selects its topics":       {"properties", autoCreate("true", entry("shop.", "PREFIXED", "INCLUDE"), pii), exitOK},
+		"a right EXCLUDE beside it":        {"properties", autoCreate("true", all, pii, entry("pii.", "PREFIXED", "EXCLUDE")), exitOK},
+		"it means internal topics":         {"properties", autoCreate("true", all, entry("_confluent*", "LITERAL", "EXCLUDE")), exitOK},
+		"it is a variable":                 {"properties", autoCreate("true", all, entry("${SECRET_TOPIC}", "LITERAL", "EXCLUDE")), exitOK},
+		"auto-create is off":               {"properties", autoCreate("false", all, pii), exitOK},
+		"references":                       {"properties", "bootstrap.servers=${BOOTSTRAP}\nconsumer.offset.sync.ms=${PERIOD}\nauto.create.mirror.topics.enable=${file:/etc/link:auto}\n", exitOK},
+		"a dry run only in the body":       {"cli", verb("failover", `{"mirror_topic_names":["orders"],"validate_only":true}`), exitInvalid},
+		"a dry run in the query too":       {"cli", verb("failover?validate_only=true", `{"mirror_topic_names":["orders"],"validate_only":true}`), exitOK},
+		"a pattern of Java":                {"cli", verb("failover", `{"mirror_topic_name_pattern":"(?!internal).*"}`), exitOK},
+		"names and a pattern":              {"cli", verb("pause", `{"mirror_topic_names":["a"],"mirror_topic_name_pattern":"a"}`), exitOK},
+	} {
+		if code, out, errs := callWith(c.text, "check", "--input", c.format, "-"); code != c.code {
+			t.Errorf("%s: exit code %d, want %d\n%s%s", name, code, c.code, out, errs)
+		}
+	}
+}

@@ -188,3 +188,13 @@ func TestPlanRefusesANameThatAScriptWouldMisread(t *testing.T) {
 		}
 	}
 }
+
+// Two STOPPED topics don't show which has the newer records.
+func TestPlanDoesNotGuessWhichTopicStoppedLast(t *testing.T) {
+	if code, steps, _ := call("plan", "STOPPED:STOPPED", "source"); code != exitInvalid || steps != "" {
+		t.Errorf("exit code %d, and the steps\n%s", code, steps)
+	}
+	if _, steps, _ := call("plan", "REGULAR:STOPPED", "source"); !strings.HasPrefix(steps, "1. local: truncate-and-restore") {
+		t.Errorf("with REGULAR for the older topic, the steps are\n%s", steps)
+	}
+}
