@@ -37,6 +37,9 @@ type model struct {
 	openOffsets          map[string]bool
 	// openRemotes has the links that were created without the id of the other cluster. A system may learn it.
 	openRemotes map[thing]bool
+	// hasOpenACLs is set once a system may have refused to copy an ACL. wasActive has the groups that have run.
+	hasOpenACLs bool
+	wasActive   map[groupAt]bool
 }
 
 // thing is a link, or a mirror topic of a link.
@@ -53,7 +56,7 @@ func (m *model) Reset(context.Context) error {
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
 		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
-		openRemotes: map[thing]bool{},
+		openRemotes: map[thing]bool{}, wasActive: map[groupAt]bool{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -148,7 +151,9 @@ func (m *model) Settle(ctx context.Context) error {
 		}
 	}
 
+	m.noteMovedGroups()
 	_, err := m.world.Settle(ctx)
+	m.noteOpenACLs(ctx)
 	for _, at := range orphans {
 		if m.mirrors[at].State.Status == link.MirrorFailed && m.hasSource(at) {
 			m.racedFailures[at] = true

@@ -148,7 +148,7 @@ func TestPromotionWaitsForPendingOffsets(t *testing.T) {
 	west.stopsAt(20)
 }
 
-// The service would set the group back too, unless it is excluded (K9).
+// The service would set the group back, unless it is excluded (K9).
 func TestMovedGroupKeepsItsOffsetOnceExcluded(t *testing.T) {
 	w, _, west := newCutOver(t)
 	member, err := connect(append(west.options(), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())...)
