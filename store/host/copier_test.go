@@ -657,3 +657,17 @@ func TestRecordsThatPassInTheLastDrainAreLogged(t *testing.T) {
 		}
 	})
 }
+
+func TestAForcedDeletionLeavesNoOffsetBeyondTheFirstNewRecord(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west := newMirrored(t, nil)
+		west.must(west.WriteTask(t.Context(), "t", west.edit("t", func(t *fakeplane.Topic) { t.Commit(host.GroupOffset{Group: "g", Topic: "t", Offset: 5}) })))
+		west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
+		west.produce("t", 0, "b")
+		west.change("t", func(topic *fakeplane.Topic) {
+			if got := topic.Committed("g", 0); got != 1 {
+				t.Errorf("the group is at %d, want 1", got)
+			}
+		})
+	})
+}

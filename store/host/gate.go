@@ -98,6 +98,9 @@ func (g *Gate) AdmitProducer(ctx context.Context, cluster *store.Cluster, topic 
 	return nil
 }
 
+// isOrdinary reports whether no link had the topic when the Gate admitted its producers.
+func (g *Gate) isOrdinary() bool { return !g.admitted.IsZero() }
+
 // admitAgain admits producers that were admitted before. It reads the store again when that is due, to notice a mirror
 // topic of the same name that was created after the first read.
 func (g *Gate) admitAgain(ctx context.Context, cluster *store.Cluster, topic string) error {
