@@ -3,6 +3,7 @@ package host_test
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
@@ -110,16 +111,30 @@ func TestWhenACleaningAsksTheSource(t *testing.T) {
 		time.Sleep(time.Minute)
 		c.cleanWithin(0, "k=2")
 	})
-	for _, verb := range []link.Verb{link.Pause, link.Failover} {
-		bubbleRun(t, string(verb), func(t *testing.T) {
-			c := newCleaning(t)
-			c.hang.Store(newHang(t, false))
-			c.copy("k=3")
-			c.west.alter(verb, "t")
-			settle()
-			c.cleanWithin(0, "k=3")
-		})
+	for verb, want := range map[link.Verb][]string{link.Pause: {"k=1", "k=2", "k=3"}, link.Failover: {"k=3"}} {
+		for _, restarts := range []bool{false, true} {
+			bubbleRun(t, fmt.Sprintf("%s, restart %t", verb, restarts), func(t *testing.T) {
+				c := newCleaning(t)
+				c.hang.Store(newHang(t, false))
+				c.copy("k=3")
+				c.west.alter(verb, "t")
+				settle()
+				if restarts {
+					c.west.restart()
+				}
+				c.cleanWithin(0, want...)
+			})
+		}
 	}
+	bubbleRun(t, "after a start", func(t *testing.T) {
+		c := newCleaning(t)
+		c.west.restart()
+		c.cleanWithin(0, "k=1", "k=2")
+		time.Sleep(500 * time.Millisecond) // the first description is under way
+		c.cleanWithin(0, "k=1", "k=2")
+		time.Sleep(10 * time.Second)
+		c.cleanWithin(0, "k=2")
+	})
 	bubbleRun(t, "a source that was never compacted", func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		west.must(west.WriteTask(t.Context(), "t", west.edit("t", func(t *fakeplane.Topic) { t.Tombstones = time.Hour })))
