@@ -186,7 +186,7 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic, limit int64) f
 func (w *World) copyState(c *condition.Condition, logs *logcheck.Logs, m *mirror, source *topic, followsStart bool) store.CopyState {
 	state := m.Copy
 	if !logcheck.HasBegun(&state) {
-		state = logs.Begin(state, nil) // applySpec has moved the starts
+		state = logs.Begin(state, nil, followsStart) // applySpec has moved the starts
 	}
 
 	noted := state // its fields about compaction are for the next process; snapshots have the progress itself

@@ -116,3 +116,31 @@ func TestACopierShowsThatATopicIsWrittenAgain(t *testing.T) {
 		}
 	})
 }
+
+func TestARestoreShowsAHoleBehindRecordsThatItKeeps(t *testing.T) {
+	for name, c := range map[string]struct {
+		configs []string
+		loss    link.LossKind
+		values  []string
+	}{
+		"the source's retention": {values: []string{"d"}},
+		"a retention of its own": {[]string{"topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms"}, link.LossProved, []string{"a", "d"}},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newCopying(t, nil, c.configs...)
+			east.produce("t", 0, "a")
+			west.createMirrors("t")
+			settle()
+			west.complete(link.Failover)
+			west.produce("t", 0, "b", "c")
+			west.trimAll(0)
+			west.produce("t", 0, "d")
+
+			east.complete(link.TruncateAndRestore)
+			east.wantValues("t", c.values...)
+			if m := east.mirror("t"); m.Copy.LossKind() != c.loss || (east.health() == nil) != (c.loss == "") {
+				t.Errorf("the loss is %q, and the health %v", m.Copy.Loss, east.health())
+			}
+		})
+	}
+}
