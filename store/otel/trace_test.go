@@ -80,9 +80,9 @@ func TestSpans(t *testing.T) {
 		get     = "clusterlink.backend.get clusterlink.records="
 	)
 	want := []string{
-		// The transaction checks that the new id is free, so only the name is read first.
-		within + get + "0", within + "clusterlink.backend.commit clusterlink.records=5", created,
-		within + get + "1", created + " error.type=400 Error",
+		// The transaction checks that the new id is free, so only the sign of an import and the name are read first.
+		within + get + "0", within + get + "0", within + "clusterlink.backend.commit clusterlink.records=5", created,
+		within + get + "0", within + get + "1", created + " error.type=400 Error",
 	}
 	if diff := cmp.Diff(want, shown(exporter.GetSpans())); diff != "" {
 		t.Error(diff)
