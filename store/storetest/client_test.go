@@ -194,3 +194,14 @@ func TestARunThatChecksNothingFails(t *testing.T) {
 		})
 	}
 }
+
+// The kit itself has failed on these.
+func TestASoundServicePassesWithTopicsThatAppearDuringARequest(t *testing.T) {
+	appears := clustertest.History{{Kind: clustertest.MoveCreateSource}, {Kind: clustertest.MoveWait, Seconds: 120}}
+	for _, s := range []storetest.Scenario{
+		{Procedure: storetest.SwitchOver, AutoCreate: true, Backlog: 150, History: slices.Concat(clustertest.History{{Kind: clustertest.MoveFailRequest}}, appears)},
+		{Procedure: storetest.Failback, AutoCreate: true, History: slices.Concat(appears, clustertest.History{{Kind: clustertest.MoveReverse, Topic: 1}, {Kind: clustertest.MoveWait}})},
+	} {
+		s.Check(t, opener(""))
+	}
+}

@@ -179,9 +179,9 @@ func (r *run) send(q *request) (*answer, error) {
 		r.noteRequest(q, "no answer")
 	} else {
 		r.noteRequest(q, describe(q, reply))
-		r.noteLags(q, reply)
 	}
 	r.observe()
+	r.noteLags(q, reply) // after observe, which learns of new topics
 	checkDeletion()
 
 	r.endCall(m)
