@@ -21,18 +21,31 @@ func (w *World) CommitOffsets(cluster, group, name string, offsets ...int64) err
 		}
 		committed := make([]int64, len(t.Partitions))
 		copy(committed, offsets)
-		n.group(group).Offsets[name] = committed
+		n.setOffsets(group, name, committed)
 		return nil
 	})
 }
 
-// group returns a consumer group, and creates it if there is none. The caller must hold
-// the lock.
-func (n *node) group(name string) *group {
+// setOffsets stores a group's offsets for a topic, and creates the group if there is none. The caller must hold the lock.
+func (n *node) setOffsets(name, topic string, offsets []int64) {
 	if n.groups[name] == nil {
 		n.groups[name] = &group{Offsets: map[string][]int64{}}
 	}
-	return n.groups[name]
+	if n.readers[topic] == nil {
+		n.readers[topic] = map[string]*group{}
+	}
+	n.groups[name].Offsets[topic] = offsets
+	n.readers[topic][name] = n.groups[name]
+}
+
+// findReaders fills readers from the groups. The caller must hold the lock.
+func (n *node) findReaders() {
+	clear(n.readers)
+	for name, g := range n.groups {
+		for topic, offsets := range g.Offsets {
+			n.setOffsets(name, topic, offsets)
+		}
+	}
 }
 
 // Offsets returns the offsets that a consumer group of a cluster has committed for a
@@ -70,7 +83,7 @@ func (w *World) GroupActive(cluster, name string) bool {
 
 // activeGroup returns the first name of a group whose consumers read a topic, or "". The caller must hold the lock.
 func (n *node) activeGroup(topic string) (first string) {
-	for name, g := range n.groups {
+	for name, g := range n.readers[topic] {
 		if g.Active && g.Offsets[topic] != nil && (first == "" || name < first) {
 			first = name
 		}
@@ -82,7 +95,7 @@ func (n *node) activeGroup(topic string) (first string) {
 // hold the lock.
 func (n *node) clamp(topic string) {
 	t := n.topics[topic]
-	for _, g := range n.groups {
+	for _, g := range n.readers[topic] {
 		if t != nil && g.Offsets[topic] != nil {
 			g.Offsets[topic] = within(g.Offsets[topic], t)
 		}

@@ -3,7 +3,6 @@ package clustertest
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -68,38 +67,57 @@ func (s *stepper) cleanLogs() {
 		if n.down {
 			continue
 		}
-		for _, name := range slices.Sorted(maps.Keys(n.topics)) {
-			removed := n.topics[name].clean(w.now, !n.followsStart(name))
-			if removed == 0 {
-				continue
+		var cleaned []Action
+		for name, t := range n.topics {
+			if removed := t.clean(w.now, func() bool { return n.followsStart(name) }); removed > 0 {
+				cleaned = append(cleaned, Action{At: w.now, Cluster: n.id, Topic: name, What: CleanLog, Detail: fmt.Sprint(recordCount(removed), " removed")})
 			}
-			a := Action{At: w.now, Cluster: n.id, Topic: name, What: CleanLog, Detail: fmt.Sprint(recordCount(removed), " removed")}
-			w.note(&a)
-			s.done = append(s.done, a)
 		}
+
+		slices.SortFunc(cleaned, func(a, b Action) int { return strings.Compare(a.Topic, b.Topic) })
+		for i := range cleaned {
+			w.note(&cleaned[i])
+		}
+		s.done = append(s.done, cleaned...)
 	}
 }
 
-// clean returns the number of offsets that it has removed or made gaps.
-func (t *topic) clean(now time.Time, ownRetention bool) (removed int64) {
-	expires, compacted := ownRetention && t.hasPolicy("delete"), t.hasPolicy("compact")
-	if !expires && !compacted {
-		return 0
+// cleaning has the parsed configs for retention and compaction.
+type cleaning struct {
+	expires, compacts                            bool
+	retention, compactionLag, tombstoneRetention time.Duration
+}
+
+// clean returns the number of offsets that it has removed or made gaps. followsStart is slow, so it is called only if
+// records are old enough to expire.
+func (t *topic) clean(now time.Time, followsStart func() bool) (removed int64) {
+	if t.cleaning == nil {
+		t.cleaning = &cleaning{
+			expires: t.hasPolicy("delete"), compacts: t.hasPolicy("compact"), retention: t.duration("retention.ms"),
+			compactionLag: t.duration("min.compaction.lag.ms"), tombstoneRetention: t.duration("delete.retention.ms"),
+		}
 	}
 
-	retained := now.Add(-t.duration("retention.ms"))
-	dirty, tombstones := now.Add(-t.duration("min.compaction.lag.ms")), now.Add(-t.duration("delete.retention.ms"))
+	c := t.cleaning
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		if expires {
-			removed += p.trim(p.since(retained))
+		if retained := p.since(now.Add(-c.retention)); c.expires && retained > p.Start && !followsStart() {
+			removed += p.trim(retained)
 		}
-		if compacted {
-			removed += p.compact(min(p.stable(), p.since(dirty)), p.since(tombstones))
+		if !c.compacts {
+			continue
+		}
+		due := compaction{p.Start, p.end(), p.since(now.Add(-c.compactionLag)), p.since(now.Add(-c.tombstoneRetention))}
+		if due != p.compacted {
+			removed += p.compact(min(p.stable(), due.dirty), due.young)
+			p.compacted = due
 		}
 	}
 	return removed
 }
+
+// compaction has the offsets with which a log is compacted. To repeat it removes nothing more.
+type compaction struct{ start, end, dirty, young int64 }
 
 // compact keeps only the last record of each key below the offset dirty, and none of an aborted transaction. Below the
 // offset young, it also removes tombstones, and markers whose records are gone. It returns how many it has removed.

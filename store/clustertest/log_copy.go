@@ -128,6 +128,12 @@ type fetched struct {
 
 // copyLog is copyRecords for Kafka's logs. The caller must hold the lock.
 func (w *World) copyLog(h *half, m *mirror, source, local *topic, limit int64) fetched {
+	if m.rest.lasts(h, m, source, local) {
+		local.Progress.NoteUnchanged(w.now)
+		return fetched{}
+	}
+
+	m.rest = nil
 	if !local.Copied {
 		local.Progress = logcheck.Progress{}
 	}
@@ -179,6 +185,7 @@ func (w *World) copyLog(h *half, m *mirror, source, local *topic, limit int64) f
 		got.records += p.copyFrom(&source.Partitions[i], limit)
 	}
 	got.changes += got.records
+	m.rest = restAfter(&got, h, m, source, local)
 	return got
 }
 

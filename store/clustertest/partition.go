@@ -21,6 +21,8 @@ type partition struct {
 	// Records is only set while an older snapshot is read, which has a number for each record.
 	Records    []uint64 `json:",omitempty"`
 	Leaderless bool     `json:",omitempty"`
+	// compacted is the last compaction, unless the log has grown since.
+	compacted compaction
 }
 
 // run stands for offsets with the same content, from the end of the run before it.
@@ -111,6 +113,7 @@ func (p *partition) append(records int64, c content, at time.Time) {
 
 // extend adds offsets up to a new end.
 func (p *partition) extend(end int64, c content) {
+	p.compacted = compaction{}
 	if n := len(p.Runs); n > 0 && p.Runs[n-1].content == c {
 		p.Runs[n-1].End = end
 		return

@@ -357,6 +357,7 @@ func (w *World) load(ctx context.Context, s *snapshot) ([]*node, error) {
 		n.down, n.topics, n.groups, n.acls = saved.Down, map[string]*topic{}, map[string]*group{}, map[ACL]bool{}
 		maps.Copy(n.topics, saved.Topics)
 		maps.Copy(n.groups, saved.Groups)
+		n.findReaders()
 		for _, a := range saved.ACLs {
 			n.acls[a] = true
 		}

@@ -151,7 +151,10 @@ func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, err
 		w.hasCallbacks.Store(true)
 	}
 
-	n := &node{w: w, id: id, address: o.Address, anyAddress: o.AnyAddress, topics: map[string]*topic{}, groups: map[string]*group{}, acls: map[ACL]bool{}, stale: true}
+	n := &node{
+		w: w, id: id, address: o.Address, anyAddress: o.AnyAddress, topics: map[string]*topic{}, groups: map[string]*group{},
+		readers: map[string]map[string]*group{}, acls: map[ACL]bool{}, stale: true,
+	}
 	var seed [32]byte
 	copy(seed[:], id)
 	n.ids = rand.NewChaCha8(seed)
