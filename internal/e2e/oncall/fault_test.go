@@ -170,7 +170,7 @@ func (d *drill) prepare() (flags string) {
 		d.control("step", "n", d.pick("1", "7"))
 		want(link.MirrorStopped)
 		if d.IntN(2) == 0 {
-			return "--goal writable --unreachable"
+			return "--goal writable --unreachable=dr"
 		}
 		return "--goal writable --unreachable='d*'"
 	case "failback":
@@ -206,7 +206,7 @@ func (d *drill) prepareFailback() (flags string) {
 		d.produce(drillLinks[drillTopics[topic]], topic, lost)
 		if accepts {
 			d.accepted[topic] = lost
-		} else if lost > 0 && d.selected[topic] {
+		} else if d.selected[topic] { // even a count of 0 needs consent
 			d.wanted[topic] = link.MirrorStopped
 			d.undisturbed = false
 		}
@@ -440,6 +440,8 @@ func (d *drill) checkCall(c *call, failed map[string]bool, atRisk map[string]int
 			d.t.Errorf("%s of %s on %s is outside the selection", c.Words, topic, c.cluster())
 		case verb == link.Failover && !d.mayFailOver[topic] && !(d.cut && name == "dr"):
 			d.t.Errorf("%s is failed over, although its source can be reached", topic)
+		case verb == link.TruncateAndRestore && len(d.accepted) == 0:
+			d.t.Errorf("%s on %s is truncated without consent", topic, c.cluster())
 		case verb == link.TruncateAndRestore && (c.cluster() == west || atRisk[topic] > d.accepted[topic]):
 			d.t.Errorf("%s on %s loses %d records, of which %d were accepted", topic, c.cluster(), atRisk[topic], d.accepted[topic])
 		case !isVerb && d.task != "delete":

@@ -77,18 +77,15 @@ func TestOutageDuringAFailback(t *testing.T) {
 	}
 	p.control("transaction", "cluster", west, "id", "open", "commit", "true")
 	p.produce(west, "orders", 5)
+	written := p.recordsOf(west, "orders")
 
 	p.control("heal", "from", east, "to", west)
 	p.request("POST", west, "/links?link_name=dr", halfOfWest)
 	p.control("settle")
-	if got := p.statuses(east)["dr/orders"]; got != link.MirrorPendingStopped {
-		t.Errorf("east is %s while west is writable, want PENDING_STOPPED", got)
+	if got := p.statuses(east)["dr/orders"]; got != link.MirrorStopped { // nobody has given the reversal up, so it goes on
+		t.Errorf("east is %s, want STOPPED", got)
 	}
-	p.must(readRehearsal(t).cure)
-	p.control("settle")
-	p.must(inlineCommand(t, "confluent kafka mirror reverse-and-start"))
-	p.control("settle")
-	if lacking := without(p.recordsOf(west, "orders"), p.recordsOf(east, "orders")); len(lacking) > 0 || p.statuses(west)["dr/orders"] != link.MirrorActive {
+	if lacking := without(written, p.recordsOf(east, "orders")); len(lacking) > 0 || p.statuses(west)["dr/orders"] != link.MirrorActive {
 		t.Errorf("west is %v, and east lacks %v", p.statuses(west), lacking)
 	}
 }

@@ -210,14 +210,14 @@ func TestValuesArrive(t *testing.T) {
 	p.link("-dr", "lkc-west", "lkc-east")
 	const filters = `{"groupFilters":[{"name":"CORP\\tom's","patternType":"LITERAL","filterType":"INCLUDE"}]}`
 	p.write("wanted.json", fmt.Sprintf(`{"link_name":"-dr","request":{"configs":[{"name":"consumer.offset.group.filters","value":%q},{"name":"client.id","value":"a, b\\"},
-		{"name":"sasl.oauthbearer.token.endpoint.url","value":"https://idp.example.com/token?secret=plum"}]}}`, filters))
+		{"name":"sasl.oauthbearer.token.endpoint.url","value":"https://idp.example.com/token?tenant=plum"}]}}`, filters))
 	const plan = `(confluent kafka link list -o json; confluent kafka link configuration list -o json -- -dr) | linkctl plan --to wanted.json --format commands -`
 	p.write("plan.sh", p.must(plan))
 
-	if _, stderr, code := p.sh("sh plan.sh", `SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=https://idp.example.com/token?secret=pl\tum`); code == 0 || !strings.Contains(stderr, "backslash") {
+	if _, stderr, code := p.sh("sh plan.sh", `SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=https://idp.example.com/token?tenant=pl\tum`); code == 0 || !strings.Contains(stderr, "backslash") {
 		t.Errorf("a value that the command would change: exit code %d, %s", code, stderr)
 	}
-	p.must("sh plan.sh", "SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=https://idp.example.com/token?secret=plum")
+	p.must("sh plan.sh", "SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL=https://idp.example.com/token?tenant=plum")
 	if again := p.must(plan); !strings.HasPrefix(again, "# nothing to do") {
 		t.Errorf("afterwards the plan is\n%s", again)
 	}
