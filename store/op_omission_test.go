@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"errors"
 	"io"
 	"log/slog"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
 func TestASuccessThatOmitsSomethingWarns(t *testing.T) {
@@ -29,7 +31,6 @@ func TestASuccessThatOmitsSomethingWarns(t *testing.T) {
 	}{
 		{"a sealed export without a keyring", export(true), "omits unencrypted secrets"},
 		{"a plain export", export(false), ""},
-		{"a restore by a pattern", byPattern(link.TruncateAndRestore), "skips ordinary topics"},
 		{"a failover by a pattern", byPattern(link.Failover), ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -43,5 +44,30 @@ func TestASuccessThatOmitsSomethingWarns(t *testing.T) {
 				t.Errorf("the log is %q, want %q", got, row.warning)
 			}
 		})
+	}
+}
+
+func TestARestoreByAPatternDoesNotPassForThatOfAFormerSource(t *testing.T) {
+	var log strings.Builder
+	w := clustertest.NewT(t, "west")
+	east := w.AddCluster("east", &clustertest.ClusterOptions{Store: store.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}})
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 1)
+	w.Mirror("west", "dr", "orders")
+	w.Alter("west", "dr", "orders", link.Failover)
+	w.Settle()
+	restoreAll := func() error {
+		return second(alterMirrors(t.Context(), east, "dr", link.TruncateAndRestore, link.AlterMirrorsRequest{Pattern: ".*"}))
+	}
+
+	if err := restoreAll(); !errors.Is(err, store.ErrInvalidRequest) || !strings.Contains(err.Error(), "mirror_topic_names") {
+		t.Errorf("without a match the error is %v, want a rejection that names mirror_topic_names", err)
+	}
+
+	w.CreateTopic("west", "bills", 1)
+	w.Mirror("east", "dr", "bills")
+	matches(t, restoreAll(), nil)
+	if !strings.Contains(log.String(), "skips ordinary topics") {
+		t.Errorf("with a match the log has no warning:\n%s", &log)
 	}
 }

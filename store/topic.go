@@ -51,9 +51,8 @@ type TopicInfo struct {
 	// WasCompacted is set if compaction has removed a record of the log, whatever cleanup.policy is now. A restore then
 	// usually copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
 	WasCompacted bool
-	// Retention is nil if it is unknown. Unless both clusters set it, the dry run of a restore does not count the old
-	// records that the restored topic loses to a shorter retention of its new source, and a reversal that shortens a
-	// retention is not rejected.
+	// Retention is nil if it is unknown. Unless both clusters set it, the dry run of a restore assumes that the new source
+	// keeps less, and so may count too much. Nor is a reversal rejected that shortens a retention.
 	Retention *Retention
 }
 

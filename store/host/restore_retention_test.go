@@ -31,9 +31,11 @@ func TestRetentionOfALogReachesTheCountOfARestore(t *testing.T) {
 		east, west *store.Retention
 		want       int64
 	}{
-		"west keeps less":    {forever, nothing, 3},
-		"west does not tell": {forever, nil, 0},
-		"east does not tell": {nil, nothing, 0},
+		"west keeps less":                        {forever, nothing, 3},
+		"west does not tell":                     {forever, nil, 3},
+		"east does not tell":                     {nil, nothing, 3},
+		"east does not tell, and west keeps all": {nil, forever, 0},
+		"both keep the same":                     {nothing, nothing, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
