@@ -17,28 +17,28 @@ import (
 func (r CreateRequest) MarshalYAML() (any, error) { return toYAML(r) }
 
 // UnmarshalYAML lets YAML libraries read a request like [CreateRequest.UnmarshalJSON]. Its offsets
-// are not positions in the YAML text; package internal/linkctl/reader finds those.
+// are not positions in the YAML text.
 func (r *CreateRequest) UnmarshalYAML(read func(any) error) error { return fromYAML(read, r) }
 
 // MarshalYAML lets YAML libraries write the members of [AlterConfigsRequest.MarshalJSON].
 func (r AlterConfigsRequest) MarshalYAML() (any, error) { return toYAML(r) }
 
 // UnmarshalYAML lets YAML libraries read a request like [AlterConfigsRequest.UnmarshalJSON]. Its offsets
-// are not positions in the YAML text; package internal/linkctl/reader finds those.
+// are not positions in the YAML text.
 func (r *AlterConfigsRequest) UnmarshalYAML(read func(any) error) error { return fromYAML(read, r) }
 
 // MarshalYAML lets YAML libraries write the members of [CreateMirrorRequest.MarshalJSON].
 func (r CreateMirrorRequest) MarshalYAML() (any, error) { return toYAML(r) }
 
 // UnmarshalYAML lets YAML libraries read a request like [CreateMirrorRequest.UnmarshalJSON]. Its offsets
-// are not positions in the YAML text; package internal/linkctl/reader finds those.
+// are not positions in the YAML text.
 func (r *CreateMirrorRequest) UnmarshalYAML(read func(any) error) error { return fromYAML(read, r) }
 
 // MarshalYAML lets YAML libraries write the members of [AlterMirrorsRequest.MarshalJSON].
 func (r AlterMirrorsRequest) MarshalYAML() (any, error) { return toYAML(r) }
 
 // UnmarshalYAML lets YAML libraries read a request like [AlterMirrorsRequest.UnmarshalJSON]. Its offsets
-// are not positions in the YAML text; package internal/linkctl/reader finds those.
+// are not positions in the YAML text.
 func (r *AlterMirrorsRequest) UnmarshalYAML(read func(any) error) error { return fromYAML(read, r) }
 
 // toYAML returns a request as maps, slices and plain values.

@@ -1,5 +1,5 @@
-// Package cli is the command linkctl, with its flags, help and output. It checks cluster link definitions before they are applied, and shows
-// the state machines, rules and config keys of this module.
+// Package cli is the command linkctl: its flags, help and output. The other packages of linkctl read the files and find
+// the problems.
 package cli
 
 import (

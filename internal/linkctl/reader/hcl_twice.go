@@ -55,7 +55,7 @@ const maxRivals = 20
 
 const tooManyRivals = "more than 20 resources have this name on one cluster, so the rest was not read for conflicts"
 
-// checkCreatedOnce reports a half that an earlier resource creates too. Package internal/linkctl/dryrun reports those that have a
+// checkCreatedOnce reports a half that an earlier resource creates too. Package dryrun reports those that have a
 // known name, certainly exist and are in one file.
 func (l *moduleLinks) checkCreatedOnce(h half) {
 	key := [2]string{h.context.Intended, h.presence.nameIn(l.nameOf(h.Name))}
@@ -211,7 +211,7 @@ func (h *hclReader) checkNameIsFree(d *draft, b *hclsyntax.Block, n *document.No
 
 	cluster := cmp.Or(links.intended[id.String()], h.intended(b, id))
 	for _, other := range all.named[[2]string{cluster, mirror.presence.nameIn(name)}] {
-		isRival := other.link == "" || other.link == mirror.link // package internal/linkctl/dryrun compares those of two links
+		isRival := other.link == "" || other.link == mirror.link // package dryrun compares those of two links
 		if isRival && other.resource != mirror.resource && other.presence.overlaps(mirror.presence) {
 			d.addFindingAt(codes.MirrorOverTopic, f.At, other.resource+" creates a topic with the name of this mirror topic on the same cluster",
 				"Remove one of them, or create the ordinary topic on the source cluster.")
