@@ -25,8 +25,8 @@ var ErrLogMissing = hostcall.ErrLogMissing
 // has lasted some seconds.
 func (j *Job) checkExists(ctx context.Context, mirror store.TopicInfo) error {
 	id := j.Mirror.TopicID
-	// A log with another id than the stored one may be right: the store may be from a backup, or an earlier version of
-	// this package may have created a missing topic again. So it counts only if this process has seen a log with the
+	// A log with another id than the stored one may be right: the store may be from a backup, or have the id of a log
+	// that was lost and copied again. So it counts only if this process has seen a log with the
 	// stored id before.
 	isReplacedBy := func(other string) bool {
 		return topics.IDsDiffer(other, id) && view(j.duty.observed, condition.View.SeenID) == id
