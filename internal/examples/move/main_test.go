@@ -1,0 +1,141 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/fsm/procedure"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
+	"github.com/clusterlink-go/clusterlink/store/resttest"
+)
+
+// direct is a transport without a network, so that the time can be virtual.
+type direct struct{ http.Handler }
+
+func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
+	reply := httptest.NewRecorder()
+	d.ServeHTTP(reply, r.Clone(r.Context()))
+	return reply.Result(), nil
+}
+
+// newSite returns a site whose west mirrors orders. Its applications note their calls in a file.
+func newSite(t *testing.T) (*site, *clustertest.T) {
+	w := clustertest.NewT(t, "east", "west")
+	w.SetPace(clustertest.Pace{Clock: time.Now})
+	w.Link("dr", "east", "west")
+	w.CreateTopic("east", "orders", 1)
+	w.Mirror("west", "dr", "orders")
+
+	dir, url := t.TempDir(), "http://simulated"+resttest.Prefix
+	s := &site{
+		client: &http.Client{Transport: direct{resttest.Handler(w.World, nil)}}, urls: map[string]string{"east": url, "west": url},
+		apps: filepath.Join(dir, "apps.sh"), file: filepath.Join(dir, "procedure.json"),
+	}
+	if err := os.WriteFile(s.apps, []byte("#!/bin/sh\necho \"$*\" > \"$0.last\"\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return s, w
+}
+
+func (s *site) wantLastCall(t *testing.T, want string) {
+	t.Helper()
+	if got, err := os.ReadFile(s.apps + ".last"); strings.TrimSpace(string(got)) != want {
+		t.Fatalf("the last call of the applications is %q, %v; want %q", got, err, want)
+	}
+}
+
+// runFor ends the program after some time, as a crash would.
+func (s *site) runFor(t *testing.T, limit time.Duration, kind procedure.Kind, from, to string, d decisions) error {
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	defer cancel()
+	return s.run(ctx, procedure.Spec{Kind: kind, Link: "dr", From: from, To: to, AllTopics: true}, d)
+}
+
+func TestAllFourProceduresWithRestarts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, w := newSite(t)
+		finish := func(kind procedure.Kind, from, to string, d decisions) {
+			t.Helper()
+			err := context.DeadlineExceeded
+			for runs := 0; errors.Is(err, context.DeadlineExceeded) && runs < 200; runs++ {
+				err = s.runFor(t, 1500*time.Millisecond, kind, from, to, d)
+			}
+			if err != nil {
+				t.Fatalf("%s: %v", kind, err)
+			}
+			s.wantLastCall(t, "start "+to+" orders")
+		}
+
+		finish(procedure.SwitchOver, "east", "west", decisions{})
+		w.Cut("east", "west")
+		w.Produce("west", "orders", 4)
+		finish(procedure.Failover, "west", "east", decisions{})
+		w.Heal("east", "west")
+		if err := s.runFor(t, 2*time.Minute, procedure.Failback, "east", "west", decisions{maxLoss: 3}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("a failback that may lose too little returns %v", err)
+		}
+		finish(procedure.Failback, "east", "west", decisions{maxLoss: 4})
+		finish(procedure.Migration, "west", "east", decisions{})
+	})
+}
+
+func TestDecisionsAfterTheLinkHasFailed(t *testing.T) {
+	for want, c := range map[string]struct {
+		kind procedure.Kind
+		decisions
+	}{
+		"start east orders": {procedure.Migration, decisions{giveUp: true}},
+		"start west orders": {procedure.Failover, decisions{}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s, w := newSite(t)
+			time.Sleep(time.Minute)
+			if err := s.runFor(t, 500*time.Millisecond, procedure.Migration, "east", "west", decisions{}); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatal(err)
+			}
+			s.wantLastCall(t, "stop east orders")
+			w.Cut("east", "west")
+
+			if err := s.runFor(t, time.Minute, c.kind, "east", "west", c.decisions); err != nil {
+				t.Fatal(err)
+			}
+			s.wantLastCall(t, want)
+		})
+	}
+}
+
+// switchOver is the example of the README.
+func switchOver(ctx context.Context, env procedure.Env) error {
+	spec := procedure.Spec{Kind: procedure.SwitchOver, Link: "dr", From: "east", To: "west", AllTopics: true}
+	p, err := procedure.Begin(ctx, env, spec, time.Now()) // after a restart: procedure.Load(stored)
+	if err != nil {
+		return err
+	}
+	for {
+		done, waits := p.Step(ctx, env, time.Now())
+		if done {
+			return nil // the applications run on west, and east mirrors it
+		}
+		log.Println(waits) // each says why, and whether it ends by itself
+		time.Sleep(time.Second)
+	}
+}
+
+func TestExampleOfTheREADME(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newSite(t)
+		if err := switchOver(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+		s.wantLastCall(t, "start west orders")
+	})
+}
