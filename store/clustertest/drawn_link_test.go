@@ -1,6 +1,7 @@
 package clustertest_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -39,6 +40,12 @@ func TestADrawnLinkWorks(t *testing.T) {
 		l.wantEnd(to, mirror, 5)
 
 		verb := rapid.SampledFrom(l.verbs()).Draw(t, "verb")
+		if verb == link.ReverseAndStart && l.source.syncsOffsets() && !l.destination.syncsOffsets() {
+			if _, err := w.Cluster(to).AlterMirror(t.Context(), l.name, mirror, verb, nil); !errors.Is(err, store.ErrInvalidRequest) {
+				t.Fatalf("a reversal that would set the consumers back has the error %v, want a rejection", err)
+			}
+			w.SetLinkConfig(from, l.name, "consumer.offset.sync.enable", "false") // as the error advises
+		}
 		w.Alter(to, l.name, mirror, verb)
 		l.run()
 		if !w.Writable(to, mirror) {
@@ -46,7 +53,7 @@ func TestADrawnLinkWorks(t *testing.T) {
 			t.Fatalf("after %s, the topic is %s, not writable: %v, %v", verb, m.Status, m.Reason, err)
 		}
 
-		syncsOffsets := fsm.DeriveTaskFacts(link.TaskConsumerOffsetSync, l.destination.request.Configs).Has(fsm.Enabled)
+		syncsOffsets := l.destination.syncsOffsets()
 		if groups := w.Groups(to); verb != link.Failover && len(groups) > 0 != syncsOffsets {
 			t.Fatalf("after %s, the destination has the groups %v, but the sync is enabled: %t", verb, groups, syncsOffsets)
 		}
@@ -72,6 +79,10 @@ type drawnLink struct {
 type drawnHalf struct {
 	cluster string
 	request *link.CreateRequest // with the changes
+}
+
+func (h *drawnHalf) syncsOffsets() bool {
+	return fsm.DeriveTaskFacts(link.TaskConsumerOffsetSync, h.request.Configs).Has(fsm.Enabled)
 }
 
 func createDrawnLink(t *rapid.T) *drawnLink {

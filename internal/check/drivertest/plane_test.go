@@ -90,6 +90,11 @@ func (p *plane) Truncate(_ context.Context, _ fsm.Topic, offsets []int64) error 
 	return nil
 }
 
+func (p *plane) deleteLog(context.Context, fsm.Topic) error {
+	p.log = topicLog{}
+	return nil
+}
+
 func (p *plane) View(ctx context.Context, linkName, topic string) (fsm.PeerView, error) {
 	if !p.settings["net"] {
 		return fsm.PeerView{}, errCut

@@ -26,6 +26,7 @@ func (w *workers) Reset() error {
 		p.half = fsm.Half{Name: dr, Config: w.halfConfig(), State: fsm.HalfState{Health: fsm.Healthy}}
 		p.topic.State.Status = status
 		p.worker = work.New(p, p, p)
+		p.worker.SetDeleteLog(p.deleteLog)
 		w.planes[at] = p
 	}
 	for _, at := range sides {
