@@ -58,7 +58,7 @@ func TestStepsDoNotAllocate(t *testing.T) {
 		"task": func() {
 			_, _ = fsm.StepTask(fsm.TaskStatus{State: link.TaskNotConfigured}, fsm.EventTaskStart, fsm.Enabled, "", "")
 		},
-		"duties": func() { duties = fsm.AppendMirrorDuties(duties[:0], rejected, l) },
+		"duties": func() { duties = append(duties[:0], fsm.MirrorDuties(rejected, l)...) },
 		"show":   func() { _ = fsm.DisplayMirror(link.MirrorActive, l) },
 	} {
 		if allocs := testing.AllocsPerRun(100, f); allocs != 0 {

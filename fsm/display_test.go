@@ -51,26 +51,6 @@ func TestDisplay(t *testing.T) {
 	}
 }
 
-// TestStoredFor: it is the inverse of the display, for every status.
-func TestStoredFor(t *testing.T) {
-	for _, l := range links {
-		for _, shown := range append(link.MirrorStatuses(), fsm.Regular, "BRAND_NEW") {
-			var want []link.MirrorStatus
-			for _, s := range append(link.StoredMirrorStatuses(), link.MirrorUnknown, fsm.Regular, "BRAND_NEW") {
-				if fsm.DisplayMirror(s, l.state) == shown {
-					want = append(want, s)
-				}
-			}
-			if got := fsm.StoredFor(shown, l.state); !slices.Equal(got, want) {
-				t.Errorf("%+v: %s is stored as %v, want %v", l.state, shown, got, want)
-			}
-		}
-	}
-	if fsm.StoredFor("", fsm.HalfState{}) != nil {
-		t.Error("the empty status stands for something")
-	}
-}
-
 func TestCategory(t *testing.T) {
 	for _, s := range link.MirrorStatuses() {
 		if got := fsm.Category(s); !got.Known() || (got == link.CategoryUnknown) != (s == link.MirrorUnknown) {

@@ -79,7 +79,9 @@ func TestExtendedMachineRemembersLikeAnyOther(t *testing.T) {
 	whole := func(m *fsm.Machine) []any { return []any{m.State(), m.MirrorState(), m.HalfState(), m.TaskStatus()} }
 	for _, base := range []*fsm.Table{fsm.Mirror(), fsm.Link()} {
 		table, detour := withReview(base)
-		fsmtest.CheckTable(t, table)
+		if problems := fsmtest.Problems(table); len(problems) > 0 {
+			t.Errorf("table %q: %q", table.Name(), problems)
+		}
 		t.Run(base.Name(), rapid.MakeCheck(func(rt *rapid.T) {
 			plain, extended := newMachine(t, base, "", fsm.Hooks{}), newMachine(t, table, "", fsm.Hooks{})
 			for range 20 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -26,13 +27,13 @@ func TestMutantsWithoutTheOracle(t *testing.T) {
 		name  string
 		kills func(cells []cellOf, m *fsm.Table) bool
 	}{
-		{"CheckTable", func(_ []cellOf, m *fsm.Table) bool { return len(fsmtest.Problems(m)) > 0 }},
+		{"Problems", func(_ []cellOf, m *fsm.Table) bool { return len(fsmtest.Problems(m)) > 0 }},
 		{"naive model", killedByNaive},
 		{"whole states after lost data", killedByRecoverySteps},
 	}
 	kills, alive := make([]int, len(killers)), map[string][]string{}
 	all, table := 0, fsm.Mirror()
-	for name, mutant := range fsmtest.Mutants(table) {
+	for name, mutant := range mutants.Of(table) {
 		all++
 		cells, dead := differing(table, mutant), false
 		for i, k := range killers {

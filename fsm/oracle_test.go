@@ -11,12 +11,14 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func tables() []*fsm.Table {
-	return []*fsm.Table{fsm.Mirror(), fsm.Link(), fsm.Task(), fsm.KafkaPartition(), fsm.KafkaTopic()}
+	return []*fsm.Table{fsm.Mirror(), fsm.Link(), fsm.Task(), kafkafsm.Partition(), kafkafsm.Topic()}
 }
 
 // oracle is what a matrix file says: "STATE event" to its outcomes in order.
@@ -156,7 +158,7 @@ func TestTablesEqualTheirOracles(t *testing.T) {
 func TestTablesAreSound(t *testing.T) {
 	for _, table := range tables() {
 		problems := fsmtest.Problems(table)
-		if table == fsm.KafkaPartition() { // no state is none, from which nothing may be written
+		if table == kafkafsm.Partition() { // no state is none, from which nothing may be written
 			problems = slices.DeleteFunc(problems, func(p string) bool { return strings.HasPrefix(p, "state NONE can't be ") })
 		}
 		for _, p := range problems {
@@ -175,7 +177,7 @@ func TestOracleKillsEveryMutant(t *testing.T) {
 	for _, table := range tables() {
 		o := readOracle(t, table.Name())
 		all, alone := 0, 0
-		for name, mutant := range fsmtest.Mutants(table) {
+		for name, mutant := range mutants.Of(table) {
 			all++
 			if testsize.Includes(all, 5) && len(o.diff(mutant, true)) == 0 {
 				t.Errorf("%s: survives: %s", table.Name(), name)
@@ -188,7 +190,7 @@ func TestOracleKillsEveryMutant(t *testing.T) {
 			t.Errorf("%s: only %d mutants", table.Name(), all)
 		}
 		if testsize.Full() {
-			t.Logf("%s: %d rows, %d mutants killed by the oracle, %d of them by CheckTable alone", table.Name(), len(table.Rows()), all, alone)
+			t.Logf("%s: %d rows, %d mutants killed by the oracle, %d of them by fsmtest.Problems alone", table.Name(), len(table.Rows()), all, alone)
 		}
 	}
 }

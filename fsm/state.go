@@ -233,22 +233,6 @@ func DisplayTask(t link.TaskState, l HalfState) link.TaskState {
 	return t
 }
 
-// StoredFor lists the stored statuses that the API shows as displayed while the
-// link is in state l; the list may be empty. A filter by mirror_status needs it. For
-// a status that this package does not know, it returns that status.
-func StoredFor(displayed link.MirrorStatus, l HalfState) []link.MirrorStatus {
-	var stored []link.MirrorStatus
-	for _, s := range link.StoredMirrorStatuses() {
-		if DisplayMirror(s, l) == displayed {
-			stored = append(stored, s)
-		}
-	}
-	if displayed != "" && !displayed.Stored() && !displayed.Overlay() {
-		stored = append(stored, displayed)
-	}
-	return stored
-}
-
 // Category returns the category under which category_counts counts a displayed status;
 // [link.CategoryUnknown] for an unknown one. The service's own mapping is undocumented;
 // this one is inferred from the names.

@@ -3,7 +3,6 @@ package fsm
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
@@ -57,21 +56,6 @@ func (v Verdict) Err(t *Table, event Event) error {
 		Machine: t.name, State: v.To, Event: event,
 		Code: v.Code, Text: v.text(), Legal: t.Legal(v.To), Reasons: v.Reasons(),
 	}
-}
-
-// Cite returns the rows and sources of outcomes in a text for people:
-// "T20 (documented: OAS 10534) or T21 (documented: TF 281)". It contains the outcomes for which meant
-// returns true, or all if meant is nil, except outcomes without a row.
-func Cite(outcomes []Outcome, meant func(*Outcome) bool) string {
-	var list []string
-	for i := range outcomes {
-		o := &outcomes[i]
-		if o.Row == "" || meant != nil && !meant(o) {
-			continue
-		}
-		list = appendNew(list, fmt.Sprintf("%s (%s: %s)", o.Row, o.Confidence, o.Source))
-	}
-	return strings.Join(list, " or ")
 }
 
 // TransitionError reports that an event was rejected. Find it with errors.As, and then compare its Code, or call

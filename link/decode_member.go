@@ -119,7 +119,7 @@ func (m *members) suggest(name string) (detail, cure string) {
 	}
 	meant, slip := m.slips[spelling.Fold(name)]
 	if !slip {
-		meant = NearestName(name, m.names...)
+		meant = spelling.Nearest(name, m.names...)
 	}
 	switch {
 	case meant == "":
@@ -133,8 +133,3 @@ func (m *members) suggest(name string) (detail, cure string) {
 	}
 	return none + fmt.Sprintf("; did you mean %q?", meant), "Rename it to " + meant + "."
 }
-
-// NearestName returns the entry of names that was probably misspelt as name. The two differ only in letter
-// case, "_", "-" and ".", or in at most two characters, in a short name only in one. The result is empty if
-// there is no such entry, or if name is longer than 64 bytes.
-func NearestName(name string, names ...string) string { return spelling.Nearest(name, names...) }

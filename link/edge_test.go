@@ -3,33 +3,9 @@ package link
 import (
 	"strings"
 	"testing"
-)
 
-// The characters on both sides of each range.
-func TestPlainNameEdges(t *testing.T) {
-	for name, want := range map[string]bool{
-		"": true, "azAZ09._-": true, "`": false, "{": false, "@": false, "[": false, "/": false, ":": false, "ä": false, "a b": false, "a-b": true, ",": false, "^": false,
-	} {
-		if PlainName(name) != want {
-			t.Errorf("PlainName(%q) is %t", name, !want)
-		}
-		if got := CheckTopic("x"+name) == nil; got != want {
-			t.Errorf("CheckTopic(%q) is %t", "x"+name, got)
-		}
-	}
-	for name, part := range map[string]string{
-		"": "is empty", "\xff": "UTF-8", strings.Repeat("a", 250): "250 characters, at most 249", ".": "directory", "..": "directory", " a": "whitespace", "a ": "whitespace", "a/b": `'/' at byte 2`, "a\x01": `at byte 2`, "-": `"-" means all`,
-		strings.Repeat("a", 249): "", strings.Repeat("ä", 249): "", "...": "", "a": "", "--": "",
-	} {
-		err := CheckName(name)
-		if part == "" != (err == nil) || err != nil && !strings.Contains(err.Error(), part) {
-			t.Errorf("CheckName(%.20q) = %v, want %q in it", name, err, part)
-		}
-	}
-	if err := CheckTopic("ab c"); err == nil || !strings.Contains(err.Error(), "at byte 3") {
-		t.Error(err)
-	}
-}
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+)
 
 func TestIDEdges(t *testing.T) {
 	const id = "AZaz09-_AZaz09-_AZaz0w"
@@ -82,5 +58,31 @@ func TestEditionEdges(t *testing.T) {
 func TestSentinels(t *testing.T) {
 	if got := ErrResponse.Error(); got != "link: response" {
 		t.Error(got)
+	}
+}
+
+// The characters on both sides of each range.
+func TestPlainNameEdges(t *testing.T) {
+	for name, want := range map[string]bool{
+		"": true, "azAZ09._-": true, "`": false, "{": false, "@": false, "[": false, "/": false, ":": false, "ä": false, "a b": false, "a-b": true, ",": false, "^": false,
+	} {
+		if kafkaname.IsPlain(name) != want {
+			t.Errorf("kafkaname.IsPlain(%q) is %t", name, !want)
+		}
+		if got := CheckTopic("x"+name) == nil; got != want {
+			t.Errorf("CheckTopic(%q) is %t", "x"+name, got)
+		}
+	}
+	for name, part := range map[string]string{
+		"": "is empty", "\xff": "UTF-8", strings.Repeat("a", 250): "250 characters, at most 249", ".": "directory", "..": "directory", " a": "whitespace", "a ": "whitespace", "a/b": `'/' at byte 2`, "a\x01": `at byte 2`, "-": `"-" means all`,
+		strings.Repeat("a", 249): "", strings.Repeat("ä", 249): "", "...": "", "a": "", "--": "",
+	} {
+		err := CheckName(name)
+		if part == "" != (err == nil) || err != nil && !strings.Contains(err.Error(), part) {
+			t.Errorf("CheckName(%.20q) = %v, want %q in it", name, err, part)
+		}
+	}
+	if err := CheckTopic("ab c"); err == nil || !strings.Contains(err.Error(), "at byte 3") {
+		t.Error(err)
 	}
 }

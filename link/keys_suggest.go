@@ -51,14 +51,14 @@ var slips = byName(slipLists)
 // longest key has 57.
 const maxSuggestName = 128
 
-// SuggestKey returns the key that was probably meant by a name which is not a key. It
+// suggestKey returns the key that was probably meant by a name which is not a key. It
 // tries, in this order: a list of common mistakes; another way to write a key (upper
 // case, "_" or "-" for ".", whitespace at the ends, words joined as in
 // securityProtocol); a key without its last word; and the key that is nearest in
 // spelling, at most two edits away, one for a short name. Of keys that are equally
 // near, the first one in the order of [Keys] wins. It returns false for keys, and for
-// names that [NonLinkKey] knows unless they are common mistakes.
-func SuggestKey(name string) (string, bool) {
+// names that nonLinkKey knows unless they are common mistakes.
+func suggestKey(name string) (string, bool) {
 	if len(name) > maxSuggestName {
 		return "", false
 	}
@@ -73,11 +73,11 @@ func SuggestKey(name string) (string, bool) {
 	if key, ok := slips[folded]; ok {
 		return key, true
 	}
-	if _, ok := NonLinkKey(written); ok {
+	if _, ok := nonLinkKey(written); ok {
 		return "", false
 	}
-	for _, spelling := range []string{folded, apart(written)} {
-		if k, ok := LookupKey(spelling); ok {
+	for _, form := range []string{folded, apart(written)} {
+		if k, ok := LookupKey(form); ok {
 			return k.Name, true
 		}
 	}

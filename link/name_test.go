@@ -59,11 +59,3 @@ func TestNames(t *testing.T) {
 		}
 	}
 }
-
-func TestPlainName(t *testing.T) {
-	for text, want := range map[string]bool{"": true, "aZ09._-": true, "a b": false, "ä": false, "a/b": false, "\xff": false} {
-		if link.PlainName(text) != want {
-			t.Errorf("PlainName(%q) = %v", text, !want)
-		}
-	}
-}

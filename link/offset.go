@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// Offset is a position in a document. The zero value is unknown; [At] returns the
-// others. Of two offsets in one document the later one is greater.
+// Offset is a position in a document. The zero value is unknown. Of two
+// offsets in one document the later one is greater.
 type Offset int // in bytes, plus one
 
-// At returns the offset of the byte with this index.
-func At(index int) Offset { return Offset(index + 1) }
+// offsetAt returns the offset of the byte with this index.
+func offsetAt(index int) Offset { return Offset(index + 1) }
 
 // IsValid reports whether o is the offset of a byte.
 func (o Offset) IsValid() bool { return o > 0 }

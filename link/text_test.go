@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 )
 
 func TestNearestName(t *testing.T) {
@@ -12,12 +14,12 @@ func TestNearestName(t *testing.T) {
 		"Name": "name", "n-a.m e": "name", "nam": "name", "na": "", "names": "name", "valeu": "value", "sourceClusterId": "source_cluster_id", "source.cluster.idx": "source_cluster_id", "srce_cluster_id": "source_cluster_id", "sce_cluster_id": "", "source_cluster_ids": "source_cluster_ids", "": "",
 		"abcdefghi": "", strings.Repeat("n", 65): "",
 	} {
-		if got := NearestName(name, names...); got != want {
-			t.Errorf("NearestName(%q) = %q, want %q", name, got, want)
+		if got := spelling.Nearest(name, names...); got != want {
+			t.Errorf("spelling.Nearest(%q) = %q, want %q", name, got, want)
 		}
 	}
 	long := strings.Repeat("a", 64)
-	if NearestName(long, long) != long || NearestName(long+"a", long) != "" {
+	if spelling.Nearest(long, long) != long || spelling.Nearest(long+"a", long) != "" {
 		t.Error("the limit of length is not 64")
 	}
 	for name, want := range map[string]string{"key": `"name"`, "config": `"name"`, "val": `"value"`, "Valu": `"value"`, "x": ""} {
@@ -135,23 +137,6 @@ func TestResponseNulls(t *testing.T) {
 	}{{AlterMirrorData{}, false}, {AlterMirrorData{ErrorCode: 1}, true}, {AlterMirrorData{ErrorMessage: "m"}, true}} {
 		if tc.d.Failed() != tc.want {
 			t.Errorf("%+v: failed is %t", tc.d, !tc.want)
-		}
-	}
-}
-
-func TestReferenceWords(t *testing.T) {
-	for want, k := range map[string]Key{
-		"| ?/? |":            {},
-		"| yes/no |":         {Availability: Availability{MutableCloud: Yes, MutablePlatform: No}},
-		"| no/no |":          {},
-		"| yes/no | Does. |": {Doc: "Does.", Availability: Availability{ListedCloud: true}},
-		"| ro/yes |":         {Availability: Availability{ListedCloud: true, ReadOnlyCloud: true, ListedPlatform: true}},
-		"| ro/no |":          {Availability: Availability{ReadOnlyCloud: true}},
-		"| Does. [CP 7.5] |": {Doc: "Does.", Since: "CP 7.5"},
-	} {
-		var row strings.Builder
-		if k.writeRow(&row); !strings.Contains(row.String(), want) {
-			t.Errorf("%s, want %s in it", row.String(), want)
 		}
 	}
 }

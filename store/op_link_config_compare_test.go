@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -152,7 +153,7 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		wanted := link.DecodeCreateRequest(drawWanted(t, created))
 
 		d := r.compare(wanted)
-		if !validate.Findings(wanted.Findings()).Valid() && (d.Invalid.Valid() || len(d.Reset) > 0) {
+		if !partcheck.Findings(wanted.Findings()).Valid() && (d.Invalid.Valid() || len(d.Reset) > 0) {
 			t.Fatalf("findings %v, invalid %v, reset %v", wanted.Findings(), d.Invalid, namesOf(d.Reset))
 		}
 		if lacksAddress(wanted) && len(d.Reset) > 0 {

@@ -13,7 +13,7 @@ import (
 // and underscores, so [Cluster.CreateMirror] looks for such a topic. Without this interface it calls Topic for each
 // other spelling, up to 15 times; for a name with more than four dots and underscores, only for the likely ones.
 type CollisionFinder interface {
-	// CollidingTopic returns an existing topic with another name, but the same [link.CollisionKey]; empty if there
+	// CollidingTopic returns an existing topic with another name, but the same [kafkaname.CollisionKey]; empty if there
 	// is none.
 	CollidingTopic(ctx context.Context, name string) (string, error)
 }

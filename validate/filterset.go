@@ -3,6 +3,7 @@ package validate
 import (
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -144,7 +145,7 @@ func (f *FilterSet) impossible(r filterRule) bool {
 	case !r.Prefixed && r.Name == "*", f.groups:
 		return false
 	case r.Prefixed:
-		return !link.PlainName(r.Name) || len(r.Name) > link.MaxTopicLength
+		return !kafkaname.IsPlain(r.Name) || len(r.Name) > link.MaxTopicLength
 	default:
 		return !f.fits(r.Name)
 	}

@@ -3,6 +3,7 @@ package validate
 import (
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -27,7 +28,7 @@ func (g *graphCheck) collisions() {
 	sets, prefixKeys := make([][]mirrored, len(g.flows)), make([]string, len(g.flows))
 	for i := range g.flows {
 		f := &g.flows[i]
-		prefixKeys[i] = link.CollisionKey(f.Prefix)
+		prefixKeys[i] = kafkaname.CollisionKey(f.Prefix)
 		if f.From == f.To || len(g.hosted[f.To]) < 2 {
 			continue
 		}
@@ -51,7 +52,7 @@ func mirroredBy(f *flow) (sets []mirrored) {
 		m := mirrored{f, set, map[string][]item{}}
 		for _, x := range set.in {
 			if strings.ContainsAny(f.Prefix+x.text, "._") { // only these can be spelled in another way
-				key := link.CollisionKey(f.Prefix + x.text)
+				key := kafkaname.CollisionKey(f.Prefix + x.text)
 				m.byKey[key] = append(m.byKey[key], x)
 			}
 		}
@@ -102,7 +103,7 @@ func (g *graphCheck) collision(short, long mirrored) (ofShort, ofLong string, fo
 		}
 
 		name := long.Prefix + ofLong
-		key := link.CollisionKey(name)
+		key := kafkaname.CollisionKey(name)
 		for n := len(short.Prefix); n <= len(key); n++ {
 			for _, x := range short.byKey[key[:n]] {
 				ofShort = x.text + name[n:]

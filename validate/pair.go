@@ -25,12 +25,14 @@ var (
 	}
 )
 
-// CheckPair checks both halves of a link, like [Definition.Check], and how they fit together, like [Pair].
+// CheckPair checks both halves of a link, like [Definition.Check], and how they fit together.
 // It returns all problems, those of a first, with pointers that begin with /a or /b. A nil b means that a
-// is alone.
+// is alone. The shape is [NoShape] if the halves don't make a link, a mode is unknown, or a half is malformed.
+//
+// The order of a and b matters in one case only: an info says so if b must be created before a.
 func CheckPair(a, b *Definition) (Shape, Problems) {
 	a = cmp.Or(a, &Definition{})
-	shape, between := Pair(a, b)
+	shape, between := checkBetween(a, b)
 	ofB := slices.IndexFunc(between, func(p Problem) bool { return strings.HasPrefix(string(p.Pointer), "/b") })
 	if ofB < 0 {
 		ofB = len(between)
@@ -43,14 +45,8 @@ func CheckPair(a, b *Definition) (Shape, Problems) {
 	return shape, append(all, between[ofB:]...)
 }
 
-// Pair returns how two halves of one link fit together, and the problems between them;
-// [CheckPair] adds those of each half, which a valid pair needs too. A nil b means that a is alone. Pointers
-// begin with /a or /b. The shape is [NoShape] if the halves don't make a link or a mode
-// is unknown. If a half is incomplete or malformed, there are no problems either.
-//
-// The order of a and b matters in one case only: an info says so if b must be created
-// before a.
-func Pair(a, b *Definition) (Shape, Problems) {
+// checkBetween is [CheckPair] without the problems of each half. It finds none if a half is incomplete or malformed.
+func checkBetween(a, b *Definition) (Shape, Problems) {
 	for _, d := range []*Definition{a, b} {
 		if d != nil && d.Request != nil && unreadable(d.Request.Findings()) {
 			return NoShape, nil

@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -121,7 +122,7 @@ func (u universe) fits(name string) bool {
 	if name == "" || u.used+len(name) > link.MaxTopicLength {
 		return false
 	}
-	return u.groups || link.PlainName(name) && (u.used > 0 || name != "." && name != "..")
+	return u.groups || kafkaname.IsPlain(name) && (u.used > 0 || name != "." && name != "..")
 }
 
 // region is the set of possible names that are in the cover in and not in the cover out.
@@ -210,7 +211,7 @@ func (r *region) free(p string) (string, bool) {
 
 // room reports whether any name that begins with p can exist.
 func (r *region) room(p string) bool {
-	return r.used+len(p) <= link.MaxTopicLength && (r.groups || link.PlainName(p))
+	return r.used+len(p) <= link.MaxTopicLength && (r.groups || kafkaname.IsPlain(p))
 }
 
 // freeGroup returns p and one more character, so that nothing in r.out begins with the

@@ -5,9 +5,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
-	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // shownLength is the length of the longest value that a message shows in full, in bytes.
@@ -19,7 +20,7 @@ func show(value string) string {
 		return notShown
 	}
 	value = text.Clip(userinfo.HideAddresses(value), shownLength)
-	if link.PlainName(value) {
+	if kafkaname.IsPlain(value) {
 		return `"` + value + `"` // strconv.Quote takes longer
 	}
 	return strconv.Quote(value)
@@ -71,7 +72,7 @@ func bareName(name string) string {
 	if i := strings.IndexAny(name, "=: \t"); i > 0 {
 		name = name[:i]
 	}
-	if link.Secretive(text.PlainLetters(name)) {
+	if keyinfo.Secretive(text.PlainLetters(name)) {
 		if _, tool := toolName(name); !tool {
 			return ""
 		}

@@ -17,8 +17,7 @@
 // sequence numbers, reasons and times. Implement [Target] only for a machine that takes facts, and [script.Clusters] for
 // [RunScript].
 //
-// [CheckTable] checks that a table is consistent, and [Mutants] whether a test of it would notice a wrong row. [Tour]
-// has sequences of events that cover every edge.
+// [Problems] checks that a table of your own is consistent.
 //
 // # What Run can't find
 //
@@ -47,14 +46,6 @@ import (
 type TB interface {
 	Helper()
 	Errorf(format string, args ...any)
-}
-
-// CheckTable reports all [Problems] of a table as errors of the test.
-func CheckTable(tb TB, t *fsm.Table) {
-	tb.Helper()
-	for _, p := range Problems(t) {
-		tb.Errorf("table %q: %s", t.Name(), p)
-	}
 }
 
 var (

@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
 )
 
 // parts are what a table is made of.
@@ -130,7 +131,7 @@ func TestActionsTellTheWayToADifference(t *testing.T) {
 // Only rows that accept are redirected, and only codes that exist are renamed.
 func TestMutantsOfEachRow(t *testing.T) {
 	got := map[string]int{}
-	for name := range fsmtest.Mutants(door().table()) {
+	for name := range mutants.Of(door().table()) {
 		kind, _, _ := strings.Cut(name, ":")
 		got[kind]++
 	}
@@ -145,7 +146,7 @@ func TestMutantsOfEachRow(t *testing.T) {
 func TestMutantsDiffer(t *testing.T) {
 	table := door().table()
 	names := map[string]bool{}
-	for name, mutant := range fsmtest.Mutants(table) {
+	for name, mutant := range mutants.Of(table) {
 		if slices.Equal(mutant.Rows(), table.Rows()) || string(mutant.JSON()) == string(table.JSON()) {
 			t.Errorf("no difference: %s", name)
 		}
@@ -157,7 +158,7 @@ func TestMutantsDiffer(t *testing.T) {
 			t.Errorf("no mutant by %q", kind)
 		}
 	}
-	for range fsmtest.Mutants(table) {
+	for range mutants.Of(table) {
 		break
 	}
 }

@@ -116,13 +116,3 @@ func TestOtherRightStepFunctionsPass(t *testing.T) {
 		return next, verdict
 	}))
 }
-
-func TestCheckTable(t *testing.T) {
-	fsmtest.CheckTable(t, fsm.Mirror())
-
-	tb := &complaints{}
-	fsmtest.CheckTable(tb, &fsm.Table{})
-	if len(tb.list) == 0 {
-		t.Error("an empty table passes")
-	}
-}

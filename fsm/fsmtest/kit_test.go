@@ -11,6 +11,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
 	"github.com/clusterlink-go/clusterlink/fsm/script"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -113,7 +114,7 @@ func TestRunFindsEveryMutant(t *testing.T) {
 
 	for _, table := range tables() {
 		i := 0
-		for name, mutant := range fsmtest.Mutants(table) {
+		for name, mutant := range mutants.Of(table) {
 			i++
 			if !testsize.Includes(i, 37) {
 				continue
@@ -175,23 +176,23 @@ func TestActionsFind(t *testing.T) {
 	setFlag(t, "rapid.nofailfile", "true")
 	setFlag(t, "rapid.shrinktime", "0s")
 	table := fsm.Mirror()
-	var mutants []*fsm.Table
+	var wrong []*fsm.Table
 	var names []string
-	for name, mutant := range fsmtest.Mutants(table) {
+	for name, mutant := range mutants.Of(table) {
 		if !sameMoves(table, mutant) {
-			names, mutants = append(names, name), append(mutants, mutant)
+			names, wrong = append(names, name), append(wrong, mutant)
 		}
 	}
 	const runs = 30
 	for i := range runs {
-		at := i * len(mutants) / runs
-		for isOfOptionalRow(table, mutants[at]) {
-			at = (at + 1) % len(mutants)
+		at := i * len(wrong) / runs
+		for isOfOptionalRow(table, wrong[at]) {
+			at = (at + 1) % len(wrong)
 		}
 		test, done := &failing{TB: t}, make(chan bool)
 		go func() {
 			defer close(done)
-			rapid.Check(test, func(t *rapid.T) { t.Repeat(fsmtest.Actions(t, table, newTarget(mutants[at]))) })
+			rapid.Check(test, func(t *rapid.T) { t.Repeat(fsmtest.Actions(t, table, newTarget(wrong[at]))) })
 		}()
 		if <-done; !test.failed {
 			t.Errorf("not found out: %s", names[at])

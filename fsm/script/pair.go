@@ -5,7 +5,7 @@
 // linkctl simulate prints the events.
 //
 // A script has one command on each line, and # begins a comment. At first, the side L has an ordinary topic, and the side
-// R has none. These are the usual commands; [Help] lists all:
+// R has none. These are the usual commands; "linkctl help simulate" lists all:
 //
 //	do R create                     create, delete-topic or a verb, which must be accepted
 //	deny R promote already-stopped  one that must be rejected, with that code
@@ -17,8 +17,6 @@ package script
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -103,29 +101,6 @@ type Setting struct {
 	On bool
 	// fact is the fact of package fsm.
 	fact fsm.Facts
-}
-
-// Help lists the commands of a script and the [Settings], one on each line.
-func Help() string {
-	var settings strings.Builder
-	for _, s := range Settings() {
-		first := "off"
-		if s.On {
-			first = "on"
-		}
-		fmt.Fprintf(&settings, "      %-14s %-3s at first  %s\n", s.Name, first, s.Doc)
-	}
-	return `  do R promote                    an operator's event, which must be accepted
-  deny R promote already-stopped  one that must be rejected, with that code
-  link R pause                    an event of the link half; deny-link likewise
-  set net off                     conditions outside of the topic:
-` + settings.String() + `  write L                         a record that must be accepted; deny-write: rejected
-  step                            both sides do their duties once
-  settle                          … until nothing changes
-  pass ACTIVE:STOPPED             … until these statuses are displayed
-  expect REGULAR:ACTIVE           the displayed statuses, left and right
-  expect-link ACTIVE:PAUSED       the displayed link states
-`
 }
 
 // Settings lists the settings that [Clusters.Set] changes. The result is a fresh slice.

@@ -34,7 +34,7 @@ func (s *Script) Run(p Clusters, after func(Command, error)) error {
 }
 
 // verbs are the commands of a script. Their arguments are kinds of words, which Parse
-// checks; [Help] describes them.
+// checks; "linkctl help simulate" describes them.
 var verbs = command.Verbs[Clusters]{
 	{Usage: "do SIDE EVENT", Do: func(p Clusters, w []string) error { return ask(p.Do, w) }},
 	{Usage: "deny SIDE EVENT CODE", Do: func(p Clusters, w []string) error { return ask(p.Do, w) }},

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/getkin/kin-openapi/openapi3"
@@ -154,7 +155,7 @@ var errMalformed = errors.New("bench: a body is malformed")
 func BenchmarkPair(b *testing.B) {
 	one, other := halves(b)
 	repeat(b, func(int) error {
-		validate.Pair(one, other)
+		partcheck.Between(one, other)
 		return nil
 	})
 }
@@ -191,7 +192,7 @@ func TestCleanBodies(t *testing.T) {
 	if n := len(cleanBodies(t)); n < 3 {
 		t.Fatalf("%d clean bodies", n)
 	}
-	if shape, problems := validate.Pair(halves(t)); shape == validate.NoShape || len(problems) > 0 {
+	if shape, problems := partcheck.Between(halves(t)); shape == validate.NoShape || len(problems) > 0 {
 		t.Errorf("%s, %v", shape, problems)
 	}
 }

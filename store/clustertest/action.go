@@ -22,7 +22,7 @@ type Action struct {
 	Actor string
 	// Link and Topic are empty if the action has none.
 	Link, Topic string
-	// What is one of [Whats]: an operation of the API ([link.Operation]), a duty
+	// What is an operation of the API ([link.Operation]), a duty
 	// ([fsm.DutyKind]), a task ([link.TaskName]), a request between clusters, or one of
 	// this package's constants. For an action of the test it is a description.
 	What string
@@ -52,9 +52,7 @@ const (
 	CleanLog = "clean-log"
 )
 
-// Whats lists the valid values of [Match.What]. The result is a fresh slice.
-func Whats() []string { return slices.Clone(actionNames) }
-
+// actionNames are the valid values of [Match.What].
 var actionNames = makeWhats()
 
 func makeWhats() []string {

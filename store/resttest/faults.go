@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -108,9 +107,6 @@ func (f *faults) add(world *clustertest.World, body io.Reader) (any, error) {
 	one, err := readFault(text)
 	if err != nil {
 		return nil, err
-	}
-	if what := one.Fault.On.What; what != "" && !slices.Contains(clustertest.Whats(), what) {
-		return nil, fmt.Errorf("unknown action %q; on.what is one of %s", what, strings.Join(clustertest.Whats(), ", "))
 	}
 	if one.handle, err = world.Fault(one.armed()); err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -94,8 +95,8 @@ func TestPairIsMirrored(t *testing.T) {
 	testsize.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := drawSides(t)
-		shape, there := validate.Pair(a.definition(), b.definition())
-		other, back := validate.Pair(b.definition(), a.definition())
+		shape, there := partcheck.Between(a.definition(), b.definition())
+		other, back := partcheck.Between(b.definition(), a.definition())
 		ordered := func(p validate.Problem) bool { return p.Code == "pair-order" }
 		there, back = slices.DeleteFunc(there, ordered), slices.DeleteFunc(back, ordered)
 		want := briefs(there, func(p link.Pointer) link.Pointer { return p })
@@ -113,7 +114,7 @@ func TestPairIsMirrored(t *testing.T) {
 	shapes := map[validate.Shape]int{}
 	drawShape := rapid.Custom(func(t *rapid.T) validate.Shape {
 		a, b := drawSides(t)
-		shape, _ := validate.Pair(a.definition(), b.definition())
+		shape, _ := partcheck.Between(a.definition(), b.definition())
 		return shape
 	})
 	for seed := range 200 {
@@ -177,7 +178,7 @@ func TestOrderOfEntriesMakesNoDifference(t *testing.T) {
 			}
 		}
 		pair := func(a, b side) []brief {
-			_, ps := validate.Pair(a.definition(), b.definition())
+			_, ps := partcheck.Between(a.definition(), b.definition())
 			place := func(p link.Pointer) link.Pointer { return named("/a", a.req)(named("/b", b.req)(p)) }
 			return briefs(ps, place)
 		}

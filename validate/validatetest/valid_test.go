@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -36,7 +37,7 @@ func TestValidPairsAreClean(t *testing.T) {
 						t.Fatalf("half, written and read: %v", problems)
 					}
 				}
-				got, problems := validate.Pair(a, b)
+				got, problems := partcheck.Between(a, b)
 				for _, problem := range problems {
 					if problem.Code != "pair-order" {
 						t.Fatalf("pair: %v", problems)
@@ -48,7 +49,7 @@ func TestValidPairsAreClean(t *testing.T) {
 				if p.B == nil {
 					return
 				}
-				got, problems = validate.Pair(b, a)
+				got, problems = partcheck.Between(b, a)
 				if string(got) != shape {
 					t.Fatalf("the other way round the shape is %s, want %s", got, shape)
 				}

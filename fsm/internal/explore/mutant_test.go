@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/explore"
+	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -155,7 +155,7 @@ func TestMutants(t *testing.T) {
 	}
 	all, differ := 0, 0
 	var count [unseen + 1]int
-	for name, m := range fsmtest.Mutants(fsm.Mirror()) {
+	for name, m := range mutants.Of(fsm.Mirror()) {
 		all++
 		best, different := unseen, false
 		for _, w := range worlds {

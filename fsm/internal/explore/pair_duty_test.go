@@ -8,8 +8,7 @@ import (
 // duty does one duty of host i, or the half of it: then the host crashes
 // before it has reported, or the peer's answer is lost.
 func (p *Pair) duty(w *PairState, i int, kind fsm.DutyKind, half bool) bool {
-	var buffer [4]fsm.Duty
-	for _, d := range fsm.AppendMirrorDuties(buffer[:0], w.Half[i], w.Link[i]) {
+	for _, d := range fsm.MirrorDuties(w.Half[i], w.Link[i]) {
 		if d.Kind == kind {
 			return p.perform(w, i, d, half)
 		}

@@ -226,8 +226,7 @@ func decidedOnPeer(v fsm.Event) bool {
 
 // work tries the duties of host i.
 func (p *Pair) work(w *PairState, i int, try func(k kind, i, arg int)) {
-	var buffer [4]fsm.Duty
-	for _, d := range fsm.AppendMirrorDuties(buffer[:0], w.Half[i], w.Link[i]) {
+	for _, d := range fsm.MirrorDuties(w.Half[i], w.Link[i]) {
 		for k, kind := range duties {
 			if kind != d.Kind {
 				continue

@@ -286,8 +286,7 @@ func (w *Web) Source(s *WebState, i int) int {
 func (w *Web) work(s *WebState, i int) bool {
 	t := &s.Topic[i]
 	from := w.Source(s, i)
-	var buffer [4]fsm.Duty
-	for _, d := range fsm.AppendMirrorDuties(buffer[:0], t.MirrorState, up) {
+	for _, d := range fsm.MirrorDuties(t.MirrorState, up) {
 		reached := from >= 0 && s.Down>>(t.From-1)&1 == 0
 		switch d.Kind {
 		case fsm.StopLocally:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -102,7 +103,7 @@ func TestConfidenceFollowsFromSources(t *testing.T) {
 	for _, r := range validate.Rules() {
 		check(string(r.Code), r.Source, r.Confidence)
 	}
-	for _, table := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror(), fsm.KafkaPartition(), fsm.KafkaTopic()} {
+	for _, table := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror(), kafkafsm.Partition(), kafkafsm.Topic()} {
 		for _, r := range table.Rows() {
 			check(table.Name()+": "+string(r.From)+", "+string(r.On), r.Source, r.Confidence)
 		}

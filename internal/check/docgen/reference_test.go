@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -18,7 +20,7 @@ var references = []struct {
 	file   string
 	render func(*testing.T) string
 }{
-	{"link/CONFIG.md", func(*testing.T) string { return wrapProse(link.KeysMarkdown()) }},
+	{"link/CONFIG.md", func(*testing.T) string { return wrapProse(keyinfo.Markdown()) }},
 	{"link/create-request.schema.json", func(*testing.T) string { return string(link.CreateRequestSchema()) }},
 	{"link/cmd/linkctl/MIRRORS.md", mirrorKeys},
 	{"fsm/STATES.md", states},
@@ -69,7 +71,7 @@ func states(t *testing.T) string {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
 	b.WriteString("\n# Cluster mirrors of Apache Kafka\n\nThe partitions and topics of a mirror, " + kafkamirror.EarlyAccess + ".\n")
-	for _, t := range []*fsm.Table{fsm.KafkaPartition(), fsm.KafkaTopic()} {
+	for _, t := range []*fsm.Table{kafkafsm.Partition(), kafkafsm.Topic()} {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", t.Name(), mermaid(t), t.Markdown())
 	}
 	return wrapProse(b.String())

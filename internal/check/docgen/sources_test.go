@@ -13,6 +13,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -167,7 +168,7 @@ func TestRowsCiteSources(t *testing.T) {
 	for _, r := range validate.Rules() {
 		check(string(r.Code), r.Source, r.Confidence, false)
 	}
-	for _, table := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror(), fsm.KafkaPartition(), fsm.KafkaTopic()} {
+	for _, table := range []*fsm.Table{fsm.Link(), fsm.Task(), fsm.Mirror(), kafkafsm.Partition(), kafkafsm.Topic()} {
 		for _, r := range table.Rows() {
 			check(table.Name()+": "+string(r.From)+", "+string(r.On), r.Source, r.Confidence, r.Confidence == link.Inferred)
 			if rows[r.Row] == "" {

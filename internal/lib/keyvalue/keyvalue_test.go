@@ -4,6 +4,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -24,7 +25,7 @@ func TestNaNIsOnlyWithinNoBounds(t *testing.T) {
 func line(name, separator, value string) link.Config {
 	return link.Config{
 		Name: name, Value: link.NewSecret(value),
-		NameOffset: link.At(100), ValueOffset: link.At(100 + len(name) + len(separator)),
+		NameOffset: docpos.At(100), ValueOffset: docpos.At(100 + len(name) + len(separator)),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -76,7 +77,7 @@ func (r *Rules) Err(task link.TaskName) error { return r.unreadable[task] }
 func (r *Rules) TopicsToMirror(topics []string, mirrored iter.Seq2[string, error]) ([]string, error) {
 	wanted := map[string]bool{}
 	for _, name := range topics {
-		if r.topics.Selects(name) && !link.InternalTopic(name) {
+		if r.topics.Selects(name) && !kafkaname.IsInternal(name) {
 			wanted[name] = true
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 )
 
 type command struct {
@@ -95,7 +95,7 @@ func suggestFlag(fs *flag.FlagSet, err error) string {
 	}
 	var names []string
 	fs.VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
-	if near := link.NearestName(strings.TrimLeft(name, "-"), names...); near != "" {
+	if near := spelling.Nearest(strings.TrimLeft(name, "-"), names...); near != "" {
 		return "; did you mean --" + near + "?"
 	}
 	return ""

@@ -11,12 +11,14 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
+	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/migrate"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 const convertHelp = `SECRETS ARE WRITTEN AS THEY ARE: passwords, API secrets and private keys are in the output, because
@@ -291,7 +293,7 @@ func (c *converter) notePlaceholders(d *lint.Definition) {
 		return
 	}
 	if at := variableLike.FindIndex(d.Data); at != nil {
-		c.note(d, link.At(at[0]), string(c.to)+": this looks like a variable, but is written as text; fill in a template before you convert it")
+		c.note(d, docpos.At(at[0]), string(c.to)+": this looks like a variable, but is written as text; fill in a template before you convert it")
 	}
 }
 
@@ -354,7 +356,7 @@ func pick(list []*lint.Definition, item int, to reader.Format, named bool) ([]*l
 // dropped reports the parts of the file that did not become part of the definition, and
 // returns their number.
 func (e *env) dropped(d *lint.Definition) int {
-	ps := validate.Findings(d.Item.Findings)
+	ps := partcheck.Findings(d.Item.Findings)
 	for i := range ps {
 		p := &ps[i]
 		e.tell("%s: %s [%s]", placeOf(d, p.Offset), d.Secrets().Hide(sentence(p)), p.Code)
@@ -370,7 +372,7 @@ func lossText(l *reader.Loss) string {
 	switch {
 	case l.Key == "":
 		return l.Detail
-	case !link.Secretive(l.Key):
+	case !keyinfo.Secretive(l.Key):
 		return l.Key + ": " + l.Detail
 	}
 	return string(l.Pointer) + ": " + l.Detail

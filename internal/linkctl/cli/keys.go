@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/keyneeds"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -59,7 +60,7 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 		case len(names) > 0 && (*format == formatMarkdown || *format == formatSchema):
 			return e.misuse("--format %s prints all keys; remove the name", *format)
 		case *format == formatMarkdown:
-			return e.print(link.KeysMarkdown())
+			return e.print(keyinfo.Markdown())
 		case *format == formatSchema:
 			return e.print(string(link.CreateRequestSchema()))
 		case len(names) > 0:
@@ -69,7 +70,7 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 				}
 				return e.print(keyText(k))
 			}
-			near, slip := link.SuggestKey(text)
+			near, slip := keyinfo.Suggest(text)
 			slip = slip && strings.Contains(text, ".") // the name of a key, not just a word to search for
 			list = slices.DeleteFunc(list, func(k link.Key) bool { return !mentions(k.Name+" "+k.Doc, text) })
 			switch {

@@ -3,6 +3,7 @@ package cli
 import (
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -35,7 +36,7 @@ func (e *env) mirrorKeys(text, format string) int {
 			names = append(names, k.Name)
 		}
 		list = slices.DeleteFunc(list, func(k link.Key) bool { return !mentions(k.Name+" "+k.Doc, text) })
-		switch near := link.NearestName(text, names...); {
+		switch near := spelling.Nearest(text, names...); {
 		case len(list) > 0:
 		case near != "":
 			return e.misuse("mirrors have no setting %q; did you mean %s?", text, near)

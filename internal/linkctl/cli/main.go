@@ -11,8 +11,8 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
-	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Exit codes. Scripts rely on them, so they never change.
@@ -86,7 +86,7 @@ func (e *env) run(args []string) int {
 		return code
 	}
 	meant := ""
-	if near := link.NearestName(name, names...); near != "" {
+	if near := spelling.Nearest(name, names...); near != "" {
 		meant = "; did you mean " + near + "?"
 	}
 	e.tell("there is no command %q%s", name, meant)

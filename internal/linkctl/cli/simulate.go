@@ -9,6 +9,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/script"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/runbook"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -32,7 +33,7 @@ longer than 512 MiB.
 `
 
 func simulateText() string {
-	return fmt.Sprintf(simulateHelp, runbook.Help(), strings.Join(runbook.Names(), ", "), script.Help())
+	return fmt.Sprintf(simulateHelp, runbook.Help(), strings.Join(runbook.Names(), ", "), scriptHelp())
 }
 
 func runSimulate(e *env, fs *flag.FlagSet) action {
@@ -46,7 +47,7 @@ func runSimulate(e *env, fs *flag.FlagSet) action {
 		text, ready := runbook.Text(file)
 		if !ready {
 			data, err := e.readOne(file)
-			if near := link.NearestName(file, runbook.Names()...); err != nil && near != "" {
+			if near := spelling.Nearest(file, runbook.Names()...); err != nil && near != "" {
 				err = fmt.Errorf("%w; did you mean the runbook %s?", err, near)
 			}
 			if err != nil {
@@ -227,4 +228,27 @@ func (t *jsonSimulation) text() string {
 		fmt.Fprintf(&b, "%s: %s passed\n", clean(t.File), plural(len(t.Steps), "command"))
 	}
 	return b.String()
+}
+
+// scriptHelp lists the commands of a script and its settings, one on each line.
+func scriptHelp() string {
+	var settings strings.Builder
+	for _, s := range script.Settings() {
+		first := "off"
+		if s.On {
+			first = "on"
+		}
+		fmt.Fprintf(&settings, "      %-14s %-3s at first  %s\n", s.Name, first, s.Doc)
+	}
+	return `  do R promote                    an operator's event, which must be accepted
+  deny R promote already-stopped  one that must be rejected, with that code
+  link R pause                    an event of the link half; deny-link likewise
+  set net off                     conditions outside of the topic:
+` + settings.String() + `  write L                         a record that must be accepted; deny-write: rejected
+  step                            both sides do their duties once
+  settle                          … until nothing changes
+  pass ACTIVE:STOPPED             … until these statuses are displayed
+  expect REGULAR:ACTIVE           the displayed statuses, left and right
+  expect-link ACTIVE:PAUSED       the displayed link states
+`
 }

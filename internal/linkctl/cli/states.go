@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 )
 
@@ -24,7 +25,7 @@ func runStates(e *env, fs *flag.FlagSet) action {
 		}
 		for _, t := range machines() {
 			if t.Name() == names[0] {
-				if t == fsm.KafkaPartition() || t == fsm.KafkaTopic() {
+				if t == kafkafsm.Partition() || t == kafkafsm.Topic() {
 					e.printEarlyAccess(*format)
 				}
 				return e.print(map[string]func() string{
@@ -37,7 +38,7 @@ func runStates(e *env, fs *flag.FlagSet) action {
 }
 
 func machines() []*fsm.Table {
-	return []*fsm.Table{fsm.Link(), fsm.Mirror(), fsm.Task(), fsm.KafkaPartition(), fsm.KafkaTopic()}
+	return []*fsm.Table{fsm.Link(), fsm.Mirror(), fsm.Task(), kafkafsm.Partition(), kafkafsm.Topic()}
 }
 
 // printEarlyAccess prints that the output is about an early access feature: as a comment, or on stderr if the format has no comments.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 )
 
 // Setting is a setting of MirrorMaker 2 (APACHE connect/mirror, versions 2.4 to 4.0).
@@ -119,7 +119,7 @@ func MirrorMaker(name string) (Setting, bool) {
 
 	// The worker passes these on, to its internal topics and to its converters. A misspelling of its own is not meant so.
 	for _, topic := range []string{"offset.storage.", "config.storage.", "status.storage."} {
-		if config, has := strings.CutPrefix(name, topic); has && link.NearestName(config, "topic", "partitions", "replication.factor") == "" {
+		if config, has := strings.CutPrefix(name, topic); has && spelling.Nearest(config, "topic", "partitions", "replication.factor") == "" {
 			return Setting{Name: name, Note: ownTopics}, true
 		}
 	}

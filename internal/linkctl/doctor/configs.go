@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -375,7 +376,7 @@ func isPlainTopicConfig(name, value string) bool {
 // shownName returns the name of a config for a message. A name that looks like a secret, such as a password without its
 // key, is redacted.
 func shownName(name string) string {
-	if link.Secretive(name) {
+	if keyinfo.Secretive(name) {
 		return redacted
 	}
 	return name
@@ -477,7 +478,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 	for _, c := range setConfigsOf(item.Request.Configs) {
 		value := text.Trim(c.Value.Reveal())
 		plain[c.ValuePointer()] = isPlainLinkConfig(item, c.Name, value)
-		if link.Secretive(c.Name) {
+		if keyinfo.Secretive(c.Name) {
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", "the link is not created: the name of a config looks like a secret", "Run linkctl check to find it.")
 			continue
 		}

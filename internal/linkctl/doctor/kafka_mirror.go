@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -60,7 +61,7 @@ func (x *examiner) kafkaMirrors() {
 			}
 		case p.Lag > 0:
 			behind[r] += p.Lag
-		case slices.Contains(fsm.KafkaPartition().States(), fsm.State(p.State)):
+		case slices.Contains(kafkafsm.Partition().States(), fsm.State(p.State)):
 			continue
 		}
 		if _, known := failed[r]; !known {

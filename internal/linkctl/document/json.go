@@ -7,6 +7,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -27,7 +28,7 @@ var scalars = map[jsontext.Kind]Kind{'"': TextKind, '0': NumberKind, 't': BoolKi
 
 func readNode(d *jsontext.Decoder, data []byte) (*Node, error) {
 	next := func() link.Offset {
-		return link.At(len(data) - len(bytes.TrimLeft(data[d.InputOffset():], " \t\r\n,:")))
+		return docpos.At(len(data) - len(bytes.TrimLeft(data[d.InputOffset():], " \t\r\n,:")))
 	}
 	n := &Node{At: next(), Cut: true, End: len(data)}
 	t, err := d.ReadToken()

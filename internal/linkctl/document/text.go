@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -28,7 +29,7 @@ type Fragment struct {
 }
 
 // Whole returns the text of a whole file.
-func Whole(data []byte) *Fragment { return &Fragment{Text: data, From: link.At(0), whole: true} }
+func Whole(data []byte) *Fragment { return &Fragment{Text: data, From: docpos.At(0), whole: true} }
 
 // Add adds a byte. A nil fragment stays nil.
 func (t *Fragment) Add(c byte, at link.Offset) {
@@ -164,7 +165,7 @@ func (t *Fragment) Align(text string, src []byte, at int) {
 			from = at + ahead
 			at = from + 1
 		}
-		t.Add(c, link.At(from))
+		t.Add(c, docpos.At(from))
 	}
 }
 

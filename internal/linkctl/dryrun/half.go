@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
@@ -233,7 +234,7 @@ func (w *world) checkLinkIsCreated(o *operation) {
 	message := fmt.Sprintf("the file creates no link %s: it creates %s", quote(o.Link), list(names))
 	_, isVerb := o.Name.Verb()
 	endsOldLink := isVerb || o.Name == link.OpDeleteLink
-	if near := link.NearestName(o.Link, names...); near != "" && stem(near) != stem(o.Link) {
+	if near := spelling.Nearest(o.Link, names...); near != "" && stem(near) != stem(o.Link) {
 		w.add("operation-on-unknown-link", at, reader.LinkPointer, message, "Change the name to "+near+".")
 	} else if slices.ContainsFunc(o.Names(), func(t reader.NamedTopic) bool { return slices.Contains(names, t.Name) }) {
 		w.add("operation-on-unknown-link", at, reader.LinkPointer, message, "Swap the names of the link and the topic.")

@@ -5,12 +5,13 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
-	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // Codes of problems of commands on cluster mirrors.
@@ -42,9 +43,9 @@ func (w *world) mirrors(list []reader.MirrorCommand) {
 	for i := range list {
 		c := &list[i]
 		if !c.Creates() { // otherwise the findings belong to its definition
-			w.problems = append(w.problems, validate.Findings(c.Findings)...)
+			w.problems = append(w.problems, partcheck.Findings(c.Findings)...)
 			if c.Flag("--create") != nil && c.NameGiven {
-				w.problems = append(w.problems, validate.Findings(kafkamirror.CheckName(c.Name, c.NameOffset))...)
+				w.problems = append(w.problems, partcheck.Findings(kafkamirror.CheckName(c.Name, c.NameOffset))...)
 			}
 		}
 		if does := w.mirrorAction(c); does != "" {
@@ -119,7 +120,7 @@ func (m *mirrorWorld) follow(c *reader.MirrorCommand, does string) {
 			state = ""
 		}
 		m.forgetOthers(r, t)
-		v := fsm.KafkaTopic().Next(state, event, 0)
+		v := kafkafsm.Topic().Next(state, event, 0)
 		switch {
 		case state != "" && !v.Accepted():
 			m.add(mirrorRefused, topics.Offset, "", does+" is rejected, because the topic is then "+string(state)+" ("+v.Message(t.topic, c.Name)+")", needed[does])

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -101,7 +102,9 @@ func selects(topics string) func(name string) bool {
 }
 
 // isOneName reports whether a word is the name of a topic, and no list, pattern or placeholder.
-func isOneName(word string) bool { return word != "" && link.PlainName(word) && !hasPlaceholder(word) }
+func isOneName(word string) bool {
+	return word != "" && kafkaname.IsPlain(word) && !hasPlaceholder(word)
+}
 
 func (w *world) deleteTopic(o *operation) {
 	if isOneName(o.Topic) {
@@ -156,7 +159,7 @@ func (w *world) addMirror(r request, linkName, name string, at link.Offset) {
 		linkName = ""
 	}
 
-	key := link.CollisionKey(name)
+	key := kafkaname.CollisionKey(name)
 	if other := w.spellings[key]; other != name {
 		if t := w.known(r, other); t != nil && t.status != "" {
 			hint := "Mirror only one of the two topics to this cluster, or mirror the other over a second link with a cluster.link.prefix."

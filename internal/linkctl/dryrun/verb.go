@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
@@ -150,7 +152,7 @@ func (w *world) checkSpelling(o *operation, name string, at link.Offset) {
 			names = append(names, t.name)
 		}
 	}
-	if near := link.NearestName(name, names...); near != "" {
+	if near := spelling.Nearest(name, names...); near != "" {
 		w.add("operation-on-unknown-mirror", at, "", "the file creates no mirror topic "+quote(name)+"; did you mean "+quote(near)+"?", "Change the name to "+near+".")
 	}
 }
@@ -190,7 +192,7 @@ func (w *world) checkProviderTransition(v link.Verb, o *reader.Operation, name s
 // verbCommand returns the command of the Confluent CLI that runs a verb on one topic.
 func verbCommand(v link.Verb, o *reader.Operation, topic string) string {
 	word := func(name, otherwise string) string {
-		if name == "" || len(name) > link.MaxTopicLength || !link.PlainName(name) {
+		if name == "" || len(name) > link.MaxTopicLength || !kafkaname.IsPlain(name) {
 			return otherwise
 		}
 		return name

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -37,7 +38,7 @@ func NearestCode(code link.Code) (link.Code, bool) {
 			best, length = r.Code, n
 		}
 	}
-	if near := link.NearestName(string(code), codes...); near != "" {
+	if near := spelling.Nearest(string(code), codes...); near != "" {
 		best = link.Code(near)
 	}
 	return best, best != ""

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	doc "github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -62,7 +63,7 @@ func (r *configReader) settings(n *doc.Node, s *Settings, other string, readOthe
 			readOther(f.Value)
 		default:
 			names := []string{"edition", "local-cluster", "rules", other}
-			if near := link.NearestName(f.Name, names...); near != "" {
+			if near := spelling.Nearest(f.Name, names...); near != "" {
 				r.fail(f.At, "there is no setting %q; did you mean %q?", f.Name, near)
 			} else {
 				r.fail(f.At, "there is no setting %q; want one of %s", f.Name, join(names, ", "))

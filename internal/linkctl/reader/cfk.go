@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -172,7 +173,7 @@ func (m *manifests) add(doc manifest) (configMaps []*document.Node) {
 			m.texts = append(m.texts, manifest{Node: n, directiveAt: doc.directiveAt})
 		}
 		kind := n.Get("kind").String()
-		if n.Get("spec", sourceField) != nil && link.NearestName(strings.TrimPrefix(kind, "Kafka"), "ClusterLink") != "" {
+		if n.Get("spec", sourceField) != nil && spelling.Nearest(strings.TrimPrefix(kind, "Kafka"), "ClusterLink") != "" {
 			kind = "ClusterLink" // the check of its fields reports the spelling
 		}
 		switch kind {
@@ -233,7 +234,7 @@ var besideLinks = regexp.MustCompile(`ClusterLink|` + sourceField + `|kind["']?:
 // have this kind.
 func foreign(doc *document.Node) string {
 	group, _, _ := strings.Cut(doc.Get("apiVersion").String(), "/")
-	if group == "" || group == contract.Group || doc.Get("spec", sourceField) != nil && link.NearestName(group, contract.Group) != "" {
+	if group == "" || group == contract.Group || doc.Get("spec", sourceField) != nil && spelling.Nearest(group, contract.Group) != "" {
 		return ""
 	}
 	return "the ClusterLink resource is of the API group " + fieldName(group) + ", not " + contract.Group + ", so it is not a Kafka cluster link and was not checked"

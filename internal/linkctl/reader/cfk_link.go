@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -113,7 +115,7 @@ var objectName = regexp.MustCompile(`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`)
 
 func (c *cfk) checkObjectName() {
 	name := c.doc.Get("metadata", "name")
-	if name.String() != "" && link.PlainName(name.Text) && !objectName.MatchString(name.Text) && !text.Templated(name.Text) {
+	if name.String() != "" && kafkaname.IsPlain(name.Text) && !objectName.MatchString(name.Text) && !text.Templated(name.Text) {
 		c.addFindingAt(codes.WrongReference, name.At, "metadata.name must consist of small letters, digits, dashes and dots, or Kubernetes rejects the resource",
 			"Rename the resource, and put the name of the link in spec.name.")
 	}
@@ -498,7 +500,7 @@ func (c *cfk) members(n *document.Node, f *contract.Field, path string) {
 			continue
 		}
 		where := cmp.Or(path, "the resource")
-		near, place := link.NearestName(in.Name, f.Names()...), contract.ClusterLink().Find(in.Name)
+		near, place := spelling.Nearest(in.Name, f.Names()...), contract.ClusterLink().Find(in.Name)
 		if isKey(in.Name) {
 			near, place = "", "spec.configs."+in.Name
 		}

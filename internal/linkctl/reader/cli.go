@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -86,7 +88,7 @@ func (c *cli) unknownFlag(a *argument, known flags) {
 	cure, meant := "Correct the name, or check whether your version of the tool has this flag.", contract.Mistaken[a.flag]
 	if c.script.hints++; meant == "" && c.script.hints <= maxHints {
 		names := slices.Sorted(maps.Keys(known.byName))
-		meant = link.NearestName(a.flag, slices.DeleteFunc(names, func(n string) bool { return !strings.HasPrefix(n, "--") })...)
+		meant = spelling.Nearest(a.flag, slices.DeleteFunc(names, func(n string) bool { return !strings.HasPrefix(n, "--") })...)
 	}
 	c.addUnknownName(codes.StrayArgument, a.at, "the command has no known flag "+flagName(a.flag), cure, meant)
 }
@@ -198,7 +200,7 @@ func (c *cli) findForwarded() {
 
 func plausibleKey(s string) bool {
 	s = strings.TrimSpace(s)
-	return s != "" && link.PlainName(s)
+	return s != "" && kafkaname.IsPlain(s)
 }
 
 // has reports whether a flag is set and not false.

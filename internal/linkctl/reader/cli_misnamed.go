@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -19,7 +20,7 @@ func (s *script) meantTool(w *document.Fragment, args []*document.Fragment) stri
 	}
 
 	name := toolOf(w)
-	meant := link.NearestName(name, "kafka-cluster-links", "kafka-mirrors")
+	meant := spelling.Nearest(name, "kafka-cluster-links", "kafka-mirrors")
 	if meant == "" {
 		return ""
 	}
@@ -41,13 +42,13 @@ func meantGroup(args []*document.Fragment) string {
 
 	first, second := args[0].String(), args[1].String()
 	group := func(word string) string {
-		return link.NearestName(strings.TrimSuffix(strings.TrimPrefix(word, "cluster"), "-topic"), "link", "mirror")
+		return spelling.Nearest(strings.TrimSuffix(strings.TrimPrefix(word, "cluster"), "-topic"), "link", "mirror")
 	}
 	meant := ""
 	switch {
 	case first == "kafka" && len(args) > 2 && (second == "create" || second == "cluster"):
 		meant = group(args[2].String())
-	case link.NearestName(first, "kafka") != "":
+	case spelling.Nearest(first, "kafka") != "":
 		meant = group(second)
 	case first != "flink":
 		meant = group(first)
@@ -61,7 +62,7 @@ func meantGroup(args []*document.Fragment) string {
 // namesLink reports whether an argument of kafka-configs is meant to name a link.
 func namesLink(w *document.Fragment) bool {
 	flag, _, _ := strings.Cut(w.String(), "=")
-	return ofLink.Match(w.Text) || flag == "--link" || flag == "--link-name" || strings.HasPrefix(flag, "--") && link.NearestName(flag, "--cluster-link") != ""
+	return ofLink.Match(w.Text) || flag == "--link" || flag == "--link-name" || strings.HasPrefix(flag, "--") && spelling.Nearest(flag, "--cluster-link") != ""
 }
 
 // wrongPaths are the usual slips in the address of a request about links, with their corrections.

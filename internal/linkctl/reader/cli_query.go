@@ -7,6 +7,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lib/dryflag"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -35,7 +36,7 @@ func (s *script) checkQuery(c *curl, op link.Operation) {
 	for _, m := range parameterName.FindAllSubmatchIndex(c.address.Text, maxHints) {
 		name, at := string(c.address.Text[m[2]:m[3]]), c.address.Place(m[2])
 		value, _, _ := strings.Cut(string(c.address.Text[m[1]:]), "&")
-		switch meant := link.NearestName(name, known...); {
+		switch meant := spelling.Nearest(name, known...); {
 		case slices.Contains(known, name):
 		case changes && dryflag.Asks(name, value) && !text.Templated(value):
 			s.addRest(codes.DryRunIgnored, at, "the API ignores the parameter "+fieldName(name)+" here, and makes the change", "")
@@ -60,7 +61,7 @@ func (s *script) checkLinkIsNamed(d *draft, c *curl) {
 	mayHaveMore := c.addsQuery || c.hidden != nil || strings.Contains(query, "...")
 	for parameter := range strings.SplitSeq(query, "&") {
 		name, _, _ := strings.Cut(parameter, "=")
-		mayHaveMore = mayHaveMore || text.Templated(name) || link.NearestName(name, link.ParamLinkName) != ""
+		mayHaveMore = mayHaveMore || text.Templated(name) || spelling.Nearest(name, link.ParamLinkName) != ""
 	}
 	isInBody := slices.ContainsFunc(d.Findings, func(f link.Finding) bool { return f.Pointer == LinkPointer })
 	if !nameParameter.Match(c.address.Text) && !mayHaveMore && !isInBody {

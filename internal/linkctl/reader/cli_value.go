@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -60,11 +62,11 @@ func (c *cli) checkValues(does *contract.Command) {
 		}
 	}
 	formats, output := []string{"human", "json", "yaml"}, c.value("--output")
-	if output != nil && link.PlainName(output.String()) && !text.Templated(output.String()) && !slices.Contains(formats, output.String()) {
+	if output != nil && kafkaname.IsPlain(output.String()) && !text.Templated(output.String()) && !slices.Contains(formats, output.String()) {
 		c.reject(codes.StrayArgument, output.From, "the tool does not accept this value of --output", "Use "+alternatives(formats)+".")
 	}
 	if status := c.value("--mirror-status"); status != nil && !link.MirrorStatus(strings.ToUpper(status.String())).Known() {
-		if meant := link.NearestName(status.String(), "active", "failed", "paused", "stopped", "pending_stopped"); meant != "" {
+		if meant := spelling.Nearest(status.String(), "active", "failed", "paused", "stopped", "pending_stopped"); meant != "" {
 			c.reject(codes.StrayArgument, status.From, "--mirror-status names no status", "Use "+meant+".")
 		}
 	}

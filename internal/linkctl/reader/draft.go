@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -119,7 +120,7 @@ func (d *draft) addUnknownName(code link.Code, at link.Offset, detail, cure, mea
 // nameHint returns the hint for an unknown name: to use the known name that is nearly the
 // same, or another hint.
 func nameHint(name string, known []string, otherwise string) string {
-	if near := link.NearestName(name, known...); near != "" {
+	if near := spelling.Nearest(name, known...); near != "" {
 		return "Use " + near + "."
 	}
 	return otherwise

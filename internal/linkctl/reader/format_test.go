@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
@@ -95,7 +96,7 @@ func hidden(data []byte, f Format) string {
 	at := 0
 	for _, s := range append(publicOf(data, f), Span{len(data), len(data)}) {
 		if s.Start > at {
-			line, column := src.Position(link.At(at))
+			line, column := src.Position(docpos.At(at))
 			fmt.Fprintf(&b, "hidden %d:%d %q\n", line, column, data[at:s.Start])
 		}
 		at = s.End

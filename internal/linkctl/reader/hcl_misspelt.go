@@ -8,6 +8,8 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -71,7 +73,7 @@ func (d *draft) checkRoot(t hcl.Traversal, iterators []string) {
 // checkLinkName reports a mirror topic that depends on a link, or has the label of one, but names a link that the module
 // does not create.
 func (h *hclReader) checkLinkName(d *draft, b *hclsyntax.Block, name string, at link.Offset, links *moduleLinks) {
-	if links.named[name] != nil || !link.PlainName(name) || name == "" {
+	if links.named[name] != nil || !kafkaname.IsPlain(name) || name == "" {
 		return
 	}
 
@@ -80,7 +82,7 @@ func (h *hclReader) checkLinkName(d *draft, b *hclsyntax.Block, name string, at 
 		resources = append(resources, h.references(a.Expr)...)
 	}
 	for _, resource := range resources {
-		if created := links.nameOf(links.values["${"+resource+".link_name}"]); created != "" && link.PlainName(created) && link.NearestName(name, created) == "" {
+		if created := links.nameOf(links.values["${"+resource+".link_name}"]); created != "" && kafkaname.IsPlain(created) && spelling.Nearest(name, created) == "" {
 			d.addFindingAt(codes.WrongReference, at, "the module creates no link "+shorten(name)+": the link_name of "+shorten(resource)+" is "+shorten(created),
 				"Use the attribute link_name of that resource.")
 			return

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -203,7 +204,7 @@ func (h *hclReader) checkDeclared(d *draft, b *hclsyntax.Block) {
 		if h.scope.declared[twin+"."+label] && (kind != "var" || labels != nil) { // the file of variables may be missing
 			d.addUnknownName(codes.WrongReference, at, detail, "", twin+"."+label)
 		} else if labels != nil {
-			d.addUnknownName(codes.WrongReference, at, detail, "Correct the name, or declare it.", link.NearestName(label, labels[:min(len(labels), maxHints)]...))
+			d.addUnknownName(codes.WrongReference, at, detail, "Correct the name, or declare it.", spelling.Nearest(label, labels[:min(len(labels), maxHints)]...))
 		}
 	}
 }

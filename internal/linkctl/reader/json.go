@@ -9,6 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -20,7 +21,7 @@ func parseJSON(data []byte) (*document.Node, *link.Finding) {
 	var syntax *jsontext.SyntacticError
 	switch {
 	case errors.As(err, &syntax):
-		f.Offset = link.At(int(syntax.ByteOffset))
+		f.Offset = docpos.At(int(syntax.ByteOffset))
 	case len(values) > 1:
 		f.Offset = values[1].At
 	case err == nil:
@@ -118,7 +119,7 @@ func (i *Item) decode(body []byte, from int) {
 func (i *Item) moved(at func(link.Offset) link.Offset) {
 	i.Request.MapOffsets(at)
 	for k := range i.Findings {
-		i.Findings[k].Offset = at(max(i.Findings[k].Offset, link.At(0)))
+		i.Findings[k].Offset = at(max(i.Findings[k].Offset, docpos.At(0)))
 	}
 }
 

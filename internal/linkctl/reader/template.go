@@ -7,6 +7,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -92,7 +93,7 @@ func directiveOfFile(data []byte) link.Offset {
 		return 0
 	}
 	if at := fileDirective.FindIndex(data); at != nil {
-		return link.At(at[0])
+		return docpos.At(at[0])
 	}
 	return 0
 }
@@ -103,7 +104,7 @@ func directiveOfDocument(part document.YAMLPart) link.Offset {
 		return 0
 	}
 	if at := documentDirective.FindSubmatchIndex(part.Text); at != nil {
-		return link.At(part.At + at[2])
+		return docpos.At(part.At + at[2])
 	}
 	return 0
 }

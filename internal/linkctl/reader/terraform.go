@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -316,7 +317,7 @@ func meantField(name string, block *contract.Field) string {
 			return meant
 		}
 	}
-	return link.NearestName(name, block.Names()...)
+	return spelling.Nearest(name, block.Names()...)
 }
 
 // checkSchema reports the required fields that a block at this offset lacks, and the values that the provider rejects.

@@ -1,4 +1,5 @@
-package fsmtest
+// Package mutants makes slightly wrong tables, to test the tests of the state machines.
+package mutants
 
 import (
 	"fmt"
@@ -9,11 +10,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Mutants yields tables that differ from t in one row, each with a name for the difference.
+// Of yields tables that differ from t in one row, each with a name for the difference.
 // The row is missing, or has another target state, verdict, code, confidence or position in
 // its cell, or no guard; or there is an additional row. A test that checks a table must
 // fail for each of them.
-func Mutants(t *fsm.Table) iter.Seq2[string, *fsm.Table] {
+func Of(t *fsm.Table) iter.Seq2[string, *fsm.Table] {
 	return func(yield func(string, *fsm.Table) bool) {
 		m := mutator{t: t, states: t.States(), events: t.Events(), rows: t.Rows(), yield: yield}
 		for i := range m.rows {
