@@ -137,3 +137,15 @@ func TestSecretComesBackHidden(t *testing.T) {
 		t.Errorf("got %q, %v, want [redacted]", back.Reveal(), err)
 	}
 }
+
+func TestOnlyAListedValueOfAKeyIsPrinted(t *testing.T) {
+	for entry, want := range map[string]string{
+		"sasl.mechanism=wonderland": "sasl.mechanism=[redacted]", "security.protocol=wonderland": "security.protocol=[redacted]",
+		"sasl.mechanism=PLAIN": "sasl.mechanism=PLAIN", "security.protocol= ssl": "security.protocol= ssl", "client.id=wonderland": "client.id=wonderland",
+	} {
+		name, value, _ := strings.Cut(entry, "=")
+		if got := link.NewConfig(name, value).String(); got != want {
+			t.Errorf("%s is printed as %s, want %s", entry, got, want)
+		}
+	}
+}
