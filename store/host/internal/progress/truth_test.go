@@ -168,6 +168,8 @@ type truth struct {
 	mu      sync.Mutex
 	links   map[string]*trueLink
 	mirrors map[string]*trueMirror
+	// deletedDown has by name when a link that was down was last deleted. A status may still show it beside its successor.
+	deletedDown map[string]time.Time
 	// calmFrom is the time from which on all work has a host that knows of it.
 	calmFrom time.Time
 }
@@ -194,7 +196,7 @@ func (s *site) followTruth() (*truth, error) {
 		return nil, err
 	}
 
-	t := &truth{links: map[string]*trueLink{}, mirrors: map[string]*trueMirror{}}
+	t := &truth{links: map[string]*trueLink{}, deletedDown: map[string]time.Time{}, mirrors: map[string]*trueMirror{}}
 	s.servers.Go(func() {
 		var order int64
 		for e, err := range copied.Watch(s.ctx, 0) {
@@ -224,9 +226,12 @@ func (t *truth) apply(e *store.WatchEvent) {
 		delete(t.mirrors, e.Topic)
 	case e.NewLink == nil:
 		maps.DeleteFunc(t.mirrors, func(_ string, m *trueMirror) bool { return m.Link == e.Link })
+		if l := t.links[e.Link]; l != nil && l.isDown() {
+			t.deletedDown[e.Link] = now
+		}
 		delete(t.links, e.Link)
 	case t.links[e.Link] == nil:
-		t.links[e.Link] = &trueLink{Link: e.NewLink, since: now}
+		t.links[e.Link] = &trueLink{Link: e.NewLink, since: now, wasDown: t.deletedDown[e.Link]}
 	default:
 		l := t.links[e.Link]
 		if l.isDown() {
