@@ -37,7 +37,7 @@ func TestASoundServicePasses(t *testing.T) {
 
 // The same service in another shape: it moves named topics over real HTTP, and one pass does the whole procedure.
 func TestASoundServiceThatBlocksPasses(t *testing.T) {
-	testsize.Checks(t, 10)
+	testsize.Checks(t, 25)
 	testsize.Soak(t, 1000)
 	open := func(env *storetest.Env) (storetest.Pass, error) {
 		s, err := openService(env, "")
@@ -99,8 +99,8 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 	setFlag(t, "rapid.shrinktime", "0s")
 	for i, p := range slices.Sorted(maps.Keys(plants)) {
 		t.Run(string(p), func(t *testing.T) {
-			if testsize.OmitsIfShort(i, 4) {
-				t.Skip("-short")
+			if !testsize.Includes(i, 3) {
+				testsize.NeedsFull(t)
 			}
 
 			found, wanted := 0, testsize.Of(1, 2)
@@ -124,6 +124,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 
 func TestAFailureShrinksToCodeThatFailsAgain(t *testing.T) {
 	setChecks(t, 100)
+	setFlag(t, "rapid.seed", "1")
 	for _, c := range []struct {
 		plant  plant
 		law    string
@@ -159,6 +160,7 @@ func TestAFailureShrinksToCodeThatFailsAgain(t *testing.T) {
 
 func TestAPassSaysWhatItSkipped(t *testing.T) {
 	setChecks(t, 30)
+	setFlag(t, "rapid.seed", "1")
 	report := reportOf(t, func(env *storetest.Env) (storetest.Pass, error) {
 		if env.Scenario.Prefix {
 			return nil, fmt.Errorf("a prefix: %w", errors.ErrUnsupported)
