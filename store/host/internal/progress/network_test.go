@@ -34,12 +34,7 @@ func (p *process) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 	if p.remaining(strangerAnswers) > 0 {
 		return connection{from: p, to: p.strangers[p.intN(len(p.strangers))]}, nil
 	}
-	other := p.peer(l.Name)
-	to := other.process(p.intN(3))
-	if p.avoidsSlowHost.Load() && to.isSlow() {
-		to = other.process(0)
-	}
-	return connection{from: p, to: to.cluster}, nil
+	return connection{from: p, to: p.peer(l.Name).process(p.intN(3)).cluster}, nil
 }
 
 // connection is a store.Peer at a distance.
