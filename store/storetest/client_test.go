@@ -197,12 +197,13 @@ func TestARunThatChecksNothingFails(t *testing.T) {
 	}
 }
 
-// The kit itself has failed on these.
-func TestASoundServicePassesWithTopicsThatAppearDuringARequest(t *testing.T) {
+func TestTopicsThatComeAndGoAreNoFalseAlarm(t *testing.T) {
 	appears := clustertest.History{{Kind: clustertest.MoveCreateSource}, {Kind: clustertest.MoveWait, Seconds: 120}}
+	goes := clustertest.History{{Kind: clustertest.MoveDeleteMirror}}
 	for _, s := range []storetest.Scenario{
 		{Procedure: storetest.SwitchOver, AutoCreate: true, Backlog: 150, History: slices.Concat(clustertest.History{{Kind: clustertest.MoveFailRequest}}, appears)},
 		{Procedure: storetest.Failback, AutoCreate: true, History: slices.Concat(appears, clustertest.History{{Kind: clustertest.MoveReverse, Topic: 1}, {Kind: clustertest.MoveWait}})},
+		{Procedure: storetest.Failback, SwitchOvers: 1, History: goes, Mishaps: []storetest.Mishap{{At: "start", What: "play", Moves: goes}, {At: "save", What: "kill-primary"}}},
 	} {
 		s.Check(t, opener(""))
 	}

@@ -79,6 +79,7 @@ func (r *run) killPrimary() {
 	for _, a := range r.applications {
 		if r.awaitsRestore(a) {
 			a.overrule("the death of the primary before a restore")
+			a.hasArrived = r.isWritable(r.to, a) // for a failover, the old copy will do
 		}
 	}
 	r.procedure, r.maxLoss = Failover, 0
