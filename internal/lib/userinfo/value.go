@@ -11,7 +11,9 @@ import (
 // that loses nothing. A value that has a secret is missing from listings and exports, so a harmless one must not count.
 
 // secretParameters are the names of secrets in a query, beside those of [secretEndings].
-var secretParameters = []string{"auth", "code", "key", "pass", "sig", "signature", "x-amz-signature", "x-goog-signature"}
+var secretParameters = []string{
+	"auth", "authorization", "code", "jwt", "key", "pass", "sig", "signature", "subscription-key", "x-amz-signature", "x-goog-signature",
+}
 
 // HasSecret reports whether the value of a key names a secret, as [NamesSecret] does, or has one in a URL.
 func HasSecret(key, value string) bool {

@@ -24,6 +24,7 @@ func TestSecretsInURLs(t *testing.T) {
 		{endpoint, "dr:pw@idp/token?next=https://other", []string{"dr:pw"}},
 		{endpoint, "https://idp/token?tenant=1&client_secret=a&sig=b#access_token=c", []string{"a", "b", "c"}},
 		{endpoint, "https://idp/token?client%5Fsecret=a", []string{"a"}},
+		{endpoint, "https://idp/token?Subscription-Key=a&authorization=b&jwt=c", []string{"a", "b", "c"}},
 		{endpoint, "idp/token?Code=a", []string{"a"}},
 		{"bootstrap.servers", "SASL_SSL://a:9092,SASL_SSL://dr:pw@b:9092", []string{"dr:pw"}},
 		{"bootstrap.servers", "dr:pw@b:9092", []string{"dr:pw"}},
