@@ -282,6 +282,26 @@ func TestViewOfATopicWithAPrefix(t *testing.T) {
 	}
 }
 
+func TestATopicThatStoppedUnderAFormerPrefixIsRestored(t *testing.T) {
+	stopped := ordersIn(stoppedWith(2))
+	stopped.Name = "east.orders"
+	in := observed.Favourable(stopped.State, fsm.EventTruncateAndRestore)
+	half := twoWayHalf()
+	if next, err := half.Fire(stopped, in.Event, in.Seen); err != nil || next.Source != "east.orders" {
+		t.Errorf("the restore gives the source %q and %v, want the topic of the same name", next.Source, err)
+	}
+
+	in.Seen.Peer.MirroredThis = false
+	if _, err := half.Fire(stopped, in.Event, in.Seen); !errors.Is(err, fsm.ErrRejected) {
+		t.Errorf("the restore from an unrelated topic gives %v, want a rejection", err)
+	}
+
+	in.Seen.Peer.MirroredThis, half.Config.Prefix = true, "east."
+	if _, err := half.Fire(stopped, in.Event, in.Seen); !errors.Is(err, fsm.ErrRejected) {
+		t.Errorf("the restore on a link that still has the prefix gives %v, want a rejection", err)
+	}
+}
+
 // BenchmarkFire takes a topic through the same six events with Half.Fire, and with looplab/fsm without guards or callbacks.
 func BenchmarkFire(b *testing.B) {
 	half, topic := twoWayHalf(), ordersIn(fsm.MirrorState{Status: fsm.Absent})
