@@ -146,6 +146,28 @@ func TestNoLinkIsLostAfterAnInterruptedImport(t *testing.T) {
 	wantValue(t, "some creations had to wait", refusals > 0, true)
 }
 
+// A link that an unfinished import shows would accept changes, which the undoing then deletes. The numbers of topics
+// move the end of a transaction across the records of the links.
+func TestAnUnfinishedImportShowsNoLink(t *testing.T) {
+	source := withSecrets(t, newBackend(), nil, 1)
+	for topics := 2; topics < 70; topics++ {
+		request := &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("T", topics)}
+		wantErrorIs(t, second(source.CreateMirror(t.Context(), "L", request, nil)), nil)
+		backup := exportOf(t, source, false)
+
+		for n, isHit := 1, true; isHit; n++ {
+			b := faultkv.New(newBackend())
+			c := withAgreeable(t, b, nil)
+			isHit, _ = interruptions["an outage"].at(t.Context(), n, b, func(ctx context.Context) error { return c.Import(ctx, strings.NewReader(backup)) })
+
+			page, err := c.ListLinks(t.Context(), store.PageQuery{})
+			if err != nil || isHit != (len(page.Links) == 0) {
+				t.Fatalf("with %d topics and an outage from call %d on, the cluster lists %d links and %v", topics, n, len(page.Links), err)
+			}
+		}
+	}
+}
+
 func TestAnImportThatBeginsDuringACreationStopsIt(t *testing.T) {
 	backup := exportOf(t, withSecrets(t, newBackend(), nil, 100), false)
 	b := faultkv.New(newBackend())
