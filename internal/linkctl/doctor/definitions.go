@@ -10,7 +10,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -24,7 +23,7 @@ type definitions struct {
 	// updates are the commands that change the configs of a link.
 	updates []*reader.Operation
 	// deletions are the links and mirror topics that a plan of Terraform deletes.
-	deletions deletion.List
+	deletions []reader.Deletion
 	// unnamed is set if there is also a link whose name is unknown.
 	unnamed bool
 	// unnamedIsPartlyRead is set if the configs of such a link were not all read.
@@ -376,7 +375,7 @@ func (p *planner) planDefinitions(all *definitions) {
 	}
 	p.planMirrors(d.mirrors, prefixes, blocked)
 
-	deletesLink := slices.ContainsFunc(all.deletions, func(d deletion.Planned) bool { return d.Topic == "" })
+	deletesLink := slices.ContainsFunc(all.deletions, func(d reader.Deletion) bool { return d.Topic == "" })
 	isAboutLinks := len(all.links) > 0 || deletesLink
 	if !isAboutLinks || all.unnamed {
 		return

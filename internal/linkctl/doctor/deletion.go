@@ -3,16 +3,16 @@ package doctor
 import (
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // reportDeletions warns of each selected link and mirror topic that a plan of Terraform may delete on the listed
 // cluster. It returns them; the topic is empty for a link.
-func (l *locator) reportDeletions(all deletion.List) map[linkTopic]bool {
+func (l *locator) reportDeletions(all []reader.Deletion) map[linkTopic]bool {
 	deleted := map[linkTopic]bool{}
-	reported := map[deletion.Planned]bool{} // several resources may have the same object
+	reported := map[reader.Deletion]bool{} // several resources may have the same object
 	for _, d := range all {
 		match := l.locateDeletion(d)
 		if match == identity.Different || !l.selectsDeletion(d) || reported[d] {
@@ -29,7 +29,7 @@ func (l *locator) reportDeletions(all deletion.List) map[linkTopic]bool {
 
 // locateDeletion returns whether a deletion is on the listed cluster. Only ids can show that a listed link is not meant.
 // The locator's guess rests on the definitions that remain, and they may all be for another cluster.
-func (l *locator) locateDeletion(d deletion.Planned) identity.Match {
+func (l *locator) locateDeletion(d reader.Deletion) identity.Match {
 	c := claim{local: d.Cluster, link: d.Link, remote: clusterOf(d.OtherCluster)}
 	match := l.matchIDs(c)
 	if match == identity.Unknown && l.health[d.Link] == nil && l.locate(c) == identity.Different {
@@ -40,7 +40,7 @@ func (l *locator) locateDeletion(d deletion.Planned) identity.Match {
 
 // selectsDeletion reports whether the options select a deletion. It looks at their patterns, because the [selection] has
 // only names that are listed or defined.
-func (p *planner) selectsDeletion(d deletion.Planned) bool {
+func (p *planner) selectsDeletion(d reader.Deletion) bool {
 	selects := func(patterns []string, names map[string]bool) bool {
 		return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return matchingNames(pattern, names) != nil })
 	}
@@ -49,7 +49,7 @@ func (p *planner) selectsDeletion(d deletion.Planned) bool {
 }
 
 // describeDeletion returns the text and the hint of the warning about a deletion.
-func describeDeletion(d deletion.Planned, match identity.Match) (text, cure string) {
+func describeDeletion(d reader.Deletion, match identity.Match) (text, cure string) {
 	subject := "the link"
 	switch {
 	case d.Stopped:

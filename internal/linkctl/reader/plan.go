@@ -9,7 +9,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -128,7 +127,7 @@ func (f *found) deleteTopic(change *document.Node, stopped bool) {
 	f.operations = append(f.operations, o)
 
 	source := sourceTopic(before)
-	f.deletions = append(f.deletions, deletion.Planned{
+	f.deletions = append(f.deletions, Deletion{
 		Cluster: o.LocalCluster, Link: o.Link, Topic: cmp.Or(o.Topic, source), SourceTopic: source,
 		Replaced: change.Get("after") != nil && sourceTopic(change.Get("after")) == source, Stopped: stopped,
 	})
@@ -140,11 +139,11 @@ func sourceTopic(values *document.Node) string {
 }
 
 // linkDeletion returns the link that a change deletes.
-func linkDeletion(change *document.Node) deletion.Planned {
+func linkDeletion(change *document.Node) Deletion {
 	before := change.Get("before")
 	mode := link.Mode(before.Get("link_mode").String())
 	other, own := clusterBlocks(mode)
-	return deletion.Planned{
+	return Deletion{
 		Cluster: before.Get(own).First().Get("id").String(), OtherCluster: before.Get(other).First().Get("id").String(),
 		Link: before.Get("link_name").String(), Replaced: change.Get("after") != nil, OnSource: mode == link.ModeSource,
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
-	"github.com/clusterlink-go/clusterlink/internal/linkctl/deletion"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -129,7 +128,7 @@ type File struct {
 	// Mirrors are the commands on cluster mirrors of Apache Kafka, early access.
 	Mirrors []MirrorCommand
 	// Deletions are the links and mirror topics that a plan of Terraform deletes.
-	Deletions deletion.List
+	Deletions []Deletion
 
 	name string
 	data []byte
@@ -219,7 +218,7 @@ type found struct {
 	items      []Item
 	operations []Operation
 	mirrors    []MirrorCommand
-	deletions  deletion.List
+	deletions  []Deletion
 	// forgets is set if a plan of Terraform forgets a link or a mirror topic, which needs no operation.
 	forgets bool
 	// none is the finding for a file without items.

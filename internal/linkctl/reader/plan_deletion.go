@@ -1,9 +1,8 @@
-// Package deletion describes the links and mirror topics that a plan of Terraform deletes.
-package deletion
+package reader
 
-// Planned is a link or a mirror topic that a plan deletes, with the names and ids that it has before the plan is applied.
-// A name or an id is empty if the plan lacks it.
-type Planned struct {
+// Deletion is a link or a mirror topic that a plan of Terraform deletes, with the names and ids that it has before the
+// plan is applied. A name or an id is empty if the plan lacks it.
+type Deletion struct {
 	// Cluster has the link or the topic. OtherCluster is at the other end of a link, and is empty for a topic.
 	Cluster, OtherCluster string
 	Link                  string
@@ -19,17 +18,14 @@ type Planned struct {
 }
 
 // Effect returns a clause that says what the deletion causes.
-func (p Planned) Effect() string {
+func (d Deletion) Effect() string {
 	switch {
-	case p.Stopped:
+	case d.Stopped:
 		return "it was promoted or failed over, so its newer records exist nowhere else"
-	case p.Topic != "":
+	case d.Topic != "":
 		return "its records are deleted too"
-	case p.OnSource:
+	case d.OnSource:
 		return "without this SOURCE half, the mirror topics on the other cluster get no records"
 	}
 	return "its mirror topics stop"
 }
-
-// List has the deletions of a file, in order.
-type List []Planned
