@@ -287,14 +287,19 @@ func (s *script) writeFiles(cmd *shellCommand) {
 		switch name := w.String(); {
 		case len(rest) == 0:
 		case name == "tee":
-			s.writeTo(rest[len(rest)-1], s.inputText(cmd), has("-a") || has("--append"), runnerOf(cmd.words[:i]))
+			input := s.inputText(cmd)
+			for _, w := range rest {
+				if !bytes.HasPrefix(w.Text, []byte("-")) {
+					s.writeTo(w, input, has("-a") || has("--append"), runnerOf(cmd.words[:i]))
+				}
+			}
 			return
 		case cmd.name() == "curl" && outputFlag.MatchString(name):
 			s.writeTo(rest[0], nil, false, "")
 		case slices.Contains(copiers, name):
 			s.copy(cmd.words[:i], w, rest)
 			return
-		case (name == "sed" || name == "perl" || name == "yq") && has("-i"):
+		case name == "sed" && slices.ContainsFunc(rest, isInPlaceFlag), (name == "perl" || name == "yq") && has("-i"):
 			for _, w := range rest {
 				s.writeTo(w, nil, false, runnerOf(cmd.words[:i])) // if it is a file, its content is now unknown
 			}
@@ -313,6 +318,11 @@ func (s *script) writeFiles(cmd *shellCommand) {
 
 // outputFlag matches the flag of curl before the file that it writes.
 var outputFlag = regexp.MustCompile(`^(?:-[fksLS]*o|--output)$`)
+
+// inPlaceFlag matches the flags with which sed edits its files: -i, also after other letters, BSD's -I, and --in-place.
+var inPlaceFlag = regexp.MustCompile(`^(?:-[Enrsuz]*[iI]|--in)`)
+
+func isInPlaceFlag(w *document.Fragment) bool { return inPlaceFlag.Match(w.Text) }
 
 // copiers are the commands that copy a file, in a shell or a Dockerfile.
 var copiers = strings.Fields("cp mv scp rsync ln COPY ADD")

@@ -49,8 +49,8 @@ func (s *script) passFiles(program *document.Fragment, args []*document.Fragment
 	}
 }
 
-// editsInPlace matches the commands that write to a file which they are given, such as perl -i, and the spellings of
-// sed -i that [script.writeFiles] does not follow.
+// editsInPlace matches the commands that write to a file which they are given, such as perl -i, and sed -i under
+// a name that [script.writeFiles] does not follow.
 var editsInPlace = regexp.MustCompile(`^\W*(?i:g?sed|perl)\W* (?:.* )?-[-Enpr]*i|^(?:g?awk|yq) (?:.* )?--?i|^sort (?:.* )?--?o`)
 
 // isOnlyPassed reports whether an open file would be wholly known, if no unknown command got it as an argument.
