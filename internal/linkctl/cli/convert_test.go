@@ -345,9 +345,12 @@ func TestConvertDropsNoDryRun(t *testing.T) {
 		"confluent.sh": "confluent kafka link create dr --source-cluster lkc-east --source-bootstrap-server east.example.com:9092 --dry-run",
 		"kafka.sh":     "kafka-cluster-links --bootstrap-server west:9092 --create --link dr --config bootstrap.servers=east:9092 --validate-only",
 		"curl.sh":      "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only=true' -d '" + body + "'",
-		"request.json": `{"link_name":"dr","query":{"validate_only":true},"request":` + body + `}`,
+		// Each has the flag of the other tool.
+		"confluent-slip.sh": "confluent kafka link create dr --source-cluster lkc-east --source-bootstrap-server east.example.com:9092 --validate-only",
+		"kafka-slip.sh":     "kafka-cluster-links --bootstrap-server west:9092 --create --link dr --config bootstrap.servers=east:9092 --dry-run",
+		"request.json":      `{"link_name":"dr","query":{"validate_only":true},"request":` + body + `}`,
 	})
-	for _, file := range []string{"confluent.sh", "kafka.sh", "curl.sh", "request.json"} {
+	for _, file := range []string{"confluent.sh", "kafka.sh", "curl.sh", "confluent-slip.sh", "kafka-slip.sh", "request.json"} {
 		for to, kept := range map[string]string{"cli": "--dry-run", "json": "validate_only", "terraform": "", "cfk": "", "properties": "", "mirror": ""} {
 			code, out, notes := call("convert", "--to", to, file)
 			if code != invalidIf(kept == "") || !strings.Contains(out, kept) || kept == "" && (out != "" || !strings.Contains(notes, "it is a dry run")) {
@@ -362,9 +365,11 @@ func TestConvertDropsNoMisplacedDryRun(t *testing.T) {
 	const body = `"source_cluster_id":"lkc-east","configs":[{"name":"bootstrap.servers","value":"east.example.com:9092"}]}`
 	repository(t, fileTexts{
 		"body.json": `{"validate_only":true,` + body,
+		"html.sh":   "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_link=true&amp;validate_only=true' -d '{" + body + "'",
+		"marks.sh":  "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_link=true?validate_only=true' -d '{" + body + "'",
 		"query.sh":  "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&dry_run=true' -d '{" + body + "'",
 	})
-	for _, file := range []string{"body.json", "query.sh"} {
+	for _, file := range []string{"body.json", "query.sh", "html.sh", "marks.sh"} {
 		if code, out, notes := call("convert", "--to", "cli", file); code != exitInvalid || out != "" || !strings.Contains(notes, "it is a dry run") {
 			t.Errorf("%s: exit code %d\n%s%s", file, code, out, notes)
 		}

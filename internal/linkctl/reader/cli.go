@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/dryflag"
 	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
@@ -33,6 +34,8 @@ type cli struct {
 	strayHint string
 	// expands is set if the shell replaces an argument by an unknown number of others.
 	expands bool
+	// meansDryRun is set if a flag that the command lacks asks for a dry run, such as the flag of another tool.
+	meansDryRun bool
 }
 
 // cli parses the arguments of a command. If does is not nil, it reports flags that this command lacks.
@@ -59,6 +62,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 				known = flagsOf(*does)
 			}
 			c.unknownFlag(&a, known)
+			c.meansDryRun = c.meansDryRun || dryflag.Asks(a.flag, "")
 		case a.takes && a.value == nil:
 			c.addMissing(a.at, a.flag+" has no value", "Add its value after it.")
 		default:

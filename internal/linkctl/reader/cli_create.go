@@ -182,7 +182,7 @@ func (c *cli) confluent() {
 	} else if !c.expands {
 		c.addMissing(c.at, "the command does not name the link", "Add its name after create.")
 	}
-	c.ValidateOnly, c.NoValidate = c.has("--dry-run"), c.has("--no-validate")
+	c.ValidateOnly, c.NoValidate = c.has("--dry-run") || c.meansDryRun, c.has("--no-validate")
 	c.LocalCluster = c.value("--cluster").String()
 	c.Item.flags = slices.Sorted(maps.Keys(c.flags))
 	c.settings("--config-file")
@@ -396,7 +396,7 @@ func (c *cli) clusterLinks() {
 		c.name(name.String(), name.From)
 	}
 	c.strayWords(c.words)
-	c.ValidateOnly, c.NoValidate = c.has("--validate-only"), c.has("--exclude-validate-link")
+	c.ValidateOnly, c.NoValidate = c.has("--validate-only") || c.meansDryRun, c.has("--exclude-validate-link")
 	c.Item.flags = slices.Sorted(maps.Keys(c.flags))
 	c.settings("--config-file")
 	c.filter("--consumer-group-filters-json", "consumer.offset.group.filters")

@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,10 +15,10 @@ import (
 
 // This file checks the parameters in the address of a request.
 
-// parameterName matches the name of a parameter in an address.
-var parameterName = regexp.MustCompile(`[?&]([\w.-]{1,60})=`)
+// parameterName matches the name of a parameter in an address, also after a wrong separator such as &amp;.
+var parameterName = regexp.MustCompile(`[?&;]([\w.-]{1,60})=`)
 
-var dryRunParameter = regexp.MustCompile(`[?&]` + link.ParamValidateOnly + `=(?i:true)(&|$)`)
+var dryRunParameter = regexp.MustCompile(`(?:^[^?]*\?|&)` + link.ParamValidateOnly + `=(?i:true)(&|$)`)
 
 // checkQuery reports the misspelt parameters of a request, and a dry run that it lacks. The API ignores both. It skips other unknown ones, which a newer
 // API or a proxy may have.
@@ -36,9 +37,13 @@ func (s *script) checkQuery(c *curl, op link.Operation) {
 	for _, m := range parameterName.FindAllSubmatchIndex(c.address.Text, maxHints) {
 		name, at := string(c.address.Text[m[2]:m[3]]), c.address.Place(m[2])
 		value, _, _ := strings.Cut(string(c.address.Text[m[1]:]), "&")
+		wantsDryRun := changes && dryflag.Asks(name, value) && !text.Templated(value)
+		isSeparate := c.address.Text[m[0]] == '&' || m[0] == bytes.IndexByte(c.address.Text, '?')
 		switch meant := spelling.Nearest(name, known...); {
-		case slices.Contains(known, name):
-		case changes && dryflag.Asks(name, value) && !text.Templated(value):
+		case !isSeparate && wantsDryRun:
+			s.addRest(codes.DryRunIgnored, at, "no & stands directly before "+fieldName(name)+", so it is no parameter, and the request is no dry run", "Separate the parameters by & alone.")
+		case !isSeparate, slices.Contains(known, name):
+		case wantsDryRun:
 			s.addRest(codes.DryRunIgnored, at, "the API ignores the parameter "+fieldName(name)+" here, and makes the change", "")
 		case meant != "":
 			s.addRest(codes.StrayArgument, at, "the API ignores the parameter "+fieldName(name), "Rename it to "+meant+".")
