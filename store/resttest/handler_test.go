@@ -308,3 +308,11 @@ func TestUnknownTopicConfigIsHidden(t *testing.T) {
 	}
 	c.expect(200, `"value":"77"`, "GET", topics+"/orders/configs/retention.ms", "")
 }
+
+func TestAMalformedQueryLosesNoDryRun(t *testing.T) {
+	c := newClient(t, nil)
+	for _, query := range []string{"force=true&amp;validate_only=true", "force=true;validate_only=true", "validate_only=true%"} {
+		c.expect(400, "The query can't be read", "DELETE", west+"/links/dr?"+query, "")
+	}
+	c.expect(200, `"link_name":"dr"`, "GET", west+"/links/dr", "")
+}

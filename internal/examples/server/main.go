@@ -9,6 +9,7 @@ import (
 	"log"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -91,9 +92,15 @@ func (b *broker) serveAPI(mux *http.ServeMux) {
 				http.Error(w, err.Error(), http.StatusBadRequest)
 				return
 			}
+			query, err := url.ParseQuery(r.URL.RawQuery) // URL.Query would drop a malformed validate_only
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusBadRequest)
+				return
+			}
+
 			reply := b.links.Do(r.Context(), store.Call{
 				Operation: route.Operation, Link: r.PathValue("link_name"), Config: r.PathValue("config_name"),
-				Topic: r.PathValue("mirror_topic_name"), Query: r.URL.Query(), Body: body,
+				Topic: r.PathValue("mirror_topic_name"), Query: query, Body: body,
 			})
 			if reply.Err != nil && reply.Status != http.StatusInternalServerError { // Do has logged the cause of a 500
 				slog.Info("a request has failed", "cluster", b.id, "operation", route.Operation, "status", reply.Status, "error", reply.Err)

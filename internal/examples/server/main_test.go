@@ -288,6 +288,14 @@ func TestUnknownCluster(t *testing.T) {
 	}
 }
 
+func TestAMalformedQueryLosesNoDryRun(t *testing.T) {
+	c := newClient(t)
+	const inbound = `{"source_cluster_id":"east","configs":[{"name":"connection.mode","value":"INBOUND"}]}`
+	if answer := c.send("POST", "/kafka/v3/clusters/west/links?link_name=dr&amp;validate_only=true", inbound); answer.Code != http.StatusBadRequest {
+		t.Errorf("status %d, want 400: %s", answer.Code, answer.Body)
+	}
+}
+
 // A client and CreateMirror create the same topic at the same time. Only one of them succeeds.
 func TestCreateRace(t *testing.T) {
 	c := newClient(t)

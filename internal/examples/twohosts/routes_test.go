@@ -27,6 +27,22 @@ func (c client) expect(method, path, body string, status int, answer string) {
 	}
 }
 
+func TestAMalformedQueryLosesNoDryRun(t *testing.T) {
+	links, err := store.New("east", memstore.New(nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := newBroker(&memoryStorage{}, "password")
+	b.use(links)
+
+	const inbound = `{"source_cluster_id":"west","configs":[{"name":"connection.mode","value":"INBOUND"}]}`
+	w := httptest.NewRecorder()
+	routes("east", b).ServeHTTP(w, httptest.NewRequest("POST", "/kafka/v3/clusters/east/links?link_name=dr&amp;validate_only=true", strings.NewReader(inbound)))
+	if w.Code != http.StatusBadRequest {
+		t.Errorf("status %d, want 400: %s", w.Code, w.Body)
+	}
+}
+
 func TestBothStoragesServeClients(t *testing.T) {
 	t.Parallel()
 	test := func(t *testing.T, log storage) {
