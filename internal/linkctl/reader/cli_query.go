@@ -20,6 +20,9 @@ var parameterName = regexp.MustCompile(`[?&;]([\w.-]{1,60})=`)
 
 var dryRunParameter = regexp.MustCompile(`(?:^[^?]*\?|&)` + link.ParamValidateOnly + `=(?i:true)(&|$)`)
 
+// meansTrue matches the other words for true. Any further word may be a stand-in of a guide.
+var meansTrue = regexp.MustCompile(`^(?i:1|t|y|yes|on)$`)
+
 // checkQuery reports the misspelt parameters of a request, and a dry run that it lacks. The API ignores both. It skips other unknown ones, which a newer
 // API or a proxy may have.
 func (s *script) checkQuery(c *curl, op link.Operation) {
@@ -42,6 +45,8 @@ func (s *script) checkQuery(c *curl, op link.Operation) {
 		switch meant := spelling.Nearest(name, known...); {
 		case !isSeparate && wantsDryRun:
 			s.addRest(codes.DryRunIgnored, at, "no & stands directly before "+fieldName(name)+", so it is no parameter, and the request is no dry run", "Separate the parameters by & alone.")
+		case wantsDryRun && slices.Contains(known, name) && meansTrue.MatchString(value):
+			s.addRest(codes.DryRunIgnored, at, fieldName(name)+" is neither true nor false, so the request is no dry run", "Write "+name+"=true.")
 		case !isSeparate, slices.Contains(known, name):
 		case wantsDryRun:
 			s.addRest(codes.DryRunIgnored, at, "the API ignores the parameter "+fieldName(name)+" here, and makes the change", "")
