@@ -40,6 +40,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmedge"
 )
 
 // TB is the part of a test that this package uses; *testing.T and *rapid.T implement it.
@@ -160,16 +161,16 @@ func (c *checker) cell(s fsm.State, e fsm.Event, cell []fsm.Outcome) {
 
 // graph reports states that can't be reached or left.
 func (c *checker) graph(initial fsm.State, rows []fsm.Row) {
-	var edges []Edge
+	var edges []fsmedge.Edge
 	for _, r := range rows {
-		edges = append(edges, Edge{Row: r})
+		edges = append(edges, fsmedge.Edge{Row: r})
 	}
 	ways := shortest(edges, initial)
 	for _, s := range c.states {
 		if _, reached := ways[s]; !reached {
 			c.add("state %s can't be reached", s)
 		}
-		if !slices.ContainsFunc(edges, func(e Edge) bool { return e.From == s && e.moves() }) {
+		if !slices.ContainsFunc(edges, func(e fsmedge.Edge) bool { return e.From == s && e.Moves() }) {
 			c.add("state %s can't be left", s)
 		}
 	}

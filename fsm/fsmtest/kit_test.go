@@ -9,13 +9,15 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"pgregory.net/rapid"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
 	"github.com/clusterlink-go/clusterlink/fsm/script"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmedge"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
-	"pgregory.net/rapid"
 )
 
 func tables() []*fsm.Table { return []*fsm.Table{fsm.Mirror(), fsm.Link(), fsm.Task()} }
@@ -67,7 +69,7 @@ func TestScriptsThatFail(t *testing.T) {
 // TestEdges: each edge's facts make its row apply, and every row is an edge.
 func TestEdges(t *testing.T) {
 	for _, table := range tables() {
-		edges := fsmtest.Edges(table)
+		edges := fsmedge.All(table)
 		if len(edges) != len(table.Rows()) {
 			t.Errorf("%s: %d edges of %d rows", table.Name(), len(edges), len(table.Rows()))
 		}
@@ -83,7 +85,7 @@ func TestEdges(t *testing.T) {
 // edge.
 func TestTour(t *testing.T) {
 	for _, table := range tables() {
-		taken := map[fsmtest.Edge]bool{}
+		taken := map[fsmedge.Edge]bool{}
 		tour := fsmtest.Tour(table)
 		for _, seq := range tour {
 			at := table.Initial()
@@ -95,7 +97,7 @@ func TestTour(t *testing.T) {
 				at, taken[s] = s.To, true
 			}
 		}
-		for _, e := range fsmtest.Edges(table) {
+		for _, e := range fsmedge.All(table) {
 			if !taken[e] {
 				t.Errorf("%s: not taken: %s, %s, %s", table.Name(), e.From, e.On, e.Guard)
 			}
@@ -136,7 +138,7 @@ func TestRunFindsEveryMutant(t *testing.T) {
 // sameMoves reports whether two tables do the same under the facts of the
 // first one's edges.
 func sameMoves(a, b *fsm.Table) bool {
-	for _, e := range fsmtest.Edges(a) {
+	for _, e := range fsmedge.All(a) {
 		v, w := a.Next(e.From, e.On, e.Facts), b.Next(e.From, e.On, e.Facts)
 		if v.To != w.To || v.Accepted() != w.Accepted() {
 			return false

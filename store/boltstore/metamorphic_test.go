@@ -6,16 +6,16 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
-	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
 // TestMetamorphic: a cluster on a file answers as one in memory does, and ends in
 // the same world.
 func TestMetamorphic(t *testing.T) {
 	dir, n := t.TempDir(), 0
-	storetest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
+	backendtest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
 		"boltstore": func(tb kvtest.TB) kv.Backend {
 			n++
 			s, err := boltstore.Open(filepath.Join(dir, fmt.Sprint(n)), boltstore.NoSync()) // nothing is killed here

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
@@ -11,7 +12,7 @@ import (
 func BenchmarkStore(b *testing.B) {
 	c := newClient(b, startServer(b))
 	n := 0
-	kvtest.Bench(b, func(tb kvtest.TB) kv.Backend {
+	backendtest.Bench(b, func(tb kvtest.TB) kv.Backend {
 		n++
 		return open(tb, c, fmt.Sprintf("bench %d/", n))
 	})

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
-	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
 // TestMetamorphic: a cluster on etcd answers as one in memory does, and ends in
@@ -16,7 +16,7 @@ func TestMetamorphic(t *testing.T) {
 	testsize.Checks(t, 20)
 	c := newClient(t, startServer(t))
 	n := 0
-	storetest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
+	backendtest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
 		"etcdstore": func(tb kvtest.TB) kv.Backend {
 			n++
 			return open(tb, c, fmt.Sprintf("metamorphic %d/", n))

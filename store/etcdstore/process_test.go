@@ -19,6 +19,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
+	"github.com/clusterlink-go/clusterlink/store/internal/soundness"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
@@ -99,11 +100,11 @@ type raced struct {
 
 // race begins each race when a line comes in.
 func (t task) race(s kv.Backend, in *bufio.Reader, results *json.Encoder) error {
-	for _, what := range storetest.Races() {
+	for _, what := range soundness.Races() {
 		if _, err := in.ReadString('\n'); err != nil {
 			return err
 		}
-		won, err := storetest.Race(context.Background(), s, what, fmt.Sprint(t.First), 22)
+		won, err := soundness.Race(context.Background(), s, what, fmt.Sprint(t.First), 22)
 		r := raced{Won: won}
 		if err != nil {
 			r.Err = err.Error()
@@ -240,7 +241,7 @@ func TestProcesses(t *testing.T) {
 	if err := look.Check(calls, time.Minute); err != nil {
 		t.Error(err)
 	}
-	if err := storetest.Sound(t.Context(), s, 0); err != nil {
+	if err := soundness.Check(t.Context(), s, 0); err != nil {
 		t.Error(err)
 	}
 	checkAnswers(t, calls)
@@ -287,7 +288,7 @@ func TestProcessRaces(t *testing.T) {
 	for i := range processes {
 		list = append(list, startChild(t, task{Endpoints: []string{endpoint}, First: i}))
 	}
-	for _, what := range storetest.Races() {
+	for _, what := range soundness.Races() {
 		for _, p := range list {
 			if _, err := io.WriteString(p.in, "go\n"); err != nil {
 				t.Fatal(err)
@@ -310,7 +311,7 @@ func TestProcessRaces(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if err := storetest.Sound(t.Context(), open(t, newClient(t, endpoint), processPrefix), 0); err != nil {
+	if err := soundness.Check(t.Context(), open(t, newClient(t, endpoint), processPrefix), 0); err != nil {
 		t.Error(err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -343,7 +344,7 @@ func heap() uint64 {
 	return m.HeapAlloc
 }
 
-func BenchmarkStore(b *testing.B) { kvtest.Bench(b, open) }
+func BenchmarkStore(b *testing.B) { backendtest.Bench(b, open) }
 
 func put(t *testing.T, s kv.Backend, key, value string) {
 	t.Helper()

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/postgres"
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
@@ -23,7 +24,7 @@ func durablePool(b *testing.B, settings ...string) *pgxpool.Pool {
 
 func BenchmarkStore(b *testing.B) {
 	pool := durablePool(b)
-	kvtest.Bench(b, func(tb kvtest.TB) kv.Backend { return open(tb, pool, newSchema(), nil) })
+	backendtest.Bench(b, func(tb kvtest.TB) kv.Backend { return open(tb, pool, newSchema(), nil) })
 }
 
 // BenchmarkSchemas has one client for each schema, on a server whose flush lasts 10 ms. An iteration is one commit.

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
@@ -77,7 +78,7 @@ func TestMetamorphic(t *testing.T) {
 		t.Skip("it is long, and not concurrent")
 	}
 	testsize.Checks(t, 20)
-	storetest.Metamorphic(t, map[string]func(kvtest.TB) kv.Backend{"pgstore": opener(t)})
+	backendtest.Metamorphic(t, map[string]func(kvtest.TB) kv.Backend{"pgstore": opener(t)})
 }
 
 var crash = storetest.Crash{Late: true, Open: func(connString string) (kv.Backend, error) { return dial(connString, "crash") }}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/soundness"
 	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
@@ -129,7 +130,7 @@ func TestProcesses(t *testing.T) {
 	last := storetest.Mix{Links: links, First: processes * clients}
 	must(t, last.Look(t.Context(), s, told))
 	must(t, last.Check(calls, patience))
-	must(t, storetest.Sound(t.Context(), s, 0))
+	must(t, soundness.Check(t.Context(), s, 0))
 	answers := map[string]int{}
 	for _, call := range calls {
 		answers[call.Answer]++

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/store/internal/soundness"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
@@ -29,12 +30,12 @@ func RunHandles(t *testing.T, open func(tb kvtest.TB) []kv.Backend) {
 			t.Error(err)
 		}
 	})
-	for _, what := range Races() {
+	for _, what := range soundness.Races() {
 		t.Run("race for one "+what, func(t *testing.T) {
 			var winners atomic.Int64
 			handles := several(t)
 			err := inParallel(len(handles), func(i int) error {
-				won, err := Race(t.Context(), handles[i], what, fmt.Sprint(i), 16)
+				won, err := soundness.Race(t.Context(), handles[i], what, fmt.Sprint(i), 16)
 				winners.Add(int64(won))
 				return err
 			})
@@ -82,5 +83,5 @@ func operationsOnHandles(ctx context.Context, handles []kv.Backend) error {
 	if err := last.Look(ctx, handles[0], told); err != nil {
 		return err
 	}
-	return errors.Join(last.Check(calls, time.Minute), Sound(ctx, handles[1], before.At))
+	return errors.Join(last.Check(calls, time.Minute), soundness.Check(ctx, handles[1], before.At))
 }

@@ -1,7 +1,6 @@
 package storetest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/soundness"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -87,14 +87,11 @@ const (
 
 const mixTopics = 3
 
-// mixConfig is the config that clients set, each time to a new value.
-const mixConfig = "consumer.offset.sync.ms"
-
 // Run makes the calls on a backend, and passes each to told when it has ended. told is never
 // called concurrently. After a call with an unknown outcome, its client reads the link. Run
 // returns an error only if it can't open the cluster.
 func (m Mix) Run(ctx context.Context, b kv.Backend, told func(LinkCall)) error {
-	c, err := clusterOn(b)
+	c, err := soundness.Open(b)
 	if err != nil {
 		return err
 	}
@@ -120,7 +117,7 @@ func (m Mix) Run(ctx context.Context, b kv.Backend, told func(LinkCall)) error {
 // Look reads all links and mirrors once, as the client with the number First. Called after
 // all others, it shows whether something was lost.
 func (m Mix) Look(ctx context.Context, b kv.Backend, told func(LinkCall)) error {
-	c, err := clusterOn(b)
+	c, err := soundness.Open(b)
 	if err != nil {
 		return err
 	}
@@ -193,7 +190,7 @@ func (m *mixClient) call(ctx context.Context, call LinkCall) LinkCall {
 	} else {
 		var l store.Link
 		if l, err = m.callLink(ctx, call); err == nil && l.Revision != 0 {
-			call.Got, call.Revision = linkText(&l), l.Revision
+			call.Got, call.Revision = soundness.LinkText(&l), l.Revision
 		}
 	}
 	call.End = time.Now().UnixNano()
@@ -209,12 +206,12 @@ func (m *mixClient) call(ctx context.Context, call LinkCall) LinkCall {
 
 func (m *mixClient) callLink(ctx context.Context, call LinkCall) (l store.Link, err error) {
 	const paused = "cluster.link.paused"
-	name, change := call.Link, link.SetConfig(mixConfig, call.Value)
+	name, change := call.Link, link.SetConfig(soundness.Config, call.Value)
 	switch call.Op {
 	case "get-link":
 		return m.c.GetLink(ctx, name)
 	case "create-link":
-		created, err := createLink(ctx, m.c, name, "cluster.link.prefix", name+".")
+		created, err := soundness.CreateLink(ctx, m.c, name, "cluster.link.prefix", name+".")
 		return created.Link, err
 	case "delete-link", "force-delete-link":
 		return l, m.c.DeleteLink(ctx, name, &store.DeleteLinkOptions{Force: call.Op == "force-delete-link"})
@@ -244,10 +241,6 @@ func (m *mixClient) callMirror(ctx context.Context, call LinkCall) (store.Mirror
 	}
 	result, err := m.c.AlterMirror(ctx, name, topic, link.Verb(call.Op), nil)
 	return result.Mirror, err
-}
-
-func linkText(l *store.Link) string {
-	return string(l.Displayed()) + " " + cmp.Or(l.Value(mixConfig), "default")
 }
 
 func mixAnswer(err error) string {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
+	"github.com/clusterlink-go/clusterlink/store/internal/soundness"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -54,7 +55,7 @@ func slow(inner kv.Backend) kv.Backend {
 func TestMix(t *testing.T) {
 	b := memstore.New(nil)
 	calls, err := play(t, storetest.Mix{Links: 3, Clients: 8, Calls: 400}, slow(b), b)
-	if err := errors.Join(err, storetest.Sound(t.Context(), b, 0)); err != nil {
+	if err := errors.Join(err, soundness.Check(t.Context(), b, 0)); err != nil {
 		t.Error(err)
 	}
 	count := answers(calls)
@@ -82,7 +83,7 @@ func TestMixOfLostAnswers(t *testing.T) {
 		return kvtest.Fault{}
 	})
 	calls, err := play(t, storetest.Mix{Links: 6, Clients: 4, Calls: 200}, slow(b), kept)
-	if err := errors.Join(err, storetest.Sound(t.Context(), kept, 0)); err != nil {
+	if err := errors.Join(err, soundness.Check(t.Context(), kept, 0)); err != nil {
 		t.Error(err)
 	}
 	if count := answers(calls); count["unknown"] == 0 {
@@ -264,7 +265,7 @@ func TestSoundCatches(t *testing.T) {
 			if _, err := b.Commit(t.Context(), txn); err != nil {
 				t.Fatal(err)
 			}
-			if err := storetest.Sound(t.Context(), b, 0); err == nil || !strings.Contains(err.Error(), row.text) {
+			if err := soundness.Check(t.Context(), b, 0); err == nil || !strings.Contains(err.Error(), row.text) {
 				t.Errorf("got %v", err)
 			}
 		})

@@ -1,6 +1,6 @@
 // Package kvtest checks that a [kv.Backend] fulfils the contract in the documentation of
 // package kv, clause by clause: [Run] in a test, [Check] anywhere else. [Faulty] makes a
-// backend fail on demand, [Bench] measures one.
+// backend fail on demand.
 //
 // The cases use awkward keys, prefixes and values, every kind of operation at each limit, and more records, bytes,
 // revisions and watches than package store asks for at a time. What they draw is the same in each run;

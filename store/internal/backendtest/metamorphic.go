@@ -1,4 +1,5 @@
-package storetest
+// Package backendtest compares the backends of this repository with each other, and measures them.
+package backendtest
 
 import (
 	"bytes"
@@ -8,18 +9,21 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/internal/kvutil"
+	"github.com/clusterlink-go/clusterlink/store/internal/soundness"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
+
+// patience ends a watch that would hang. No test depends on its exact value.
+const patience = 10 * time.Second
 
 // Metamorphic runs the same random operations, see [clustertest.World.Walk], on a cluster on
 // each of the backends and on memstore, and checks that all have the same results and the
@@ -89,7 +93,7 @@ func replay(t *rapid.T, name string, b kv.Backend) *store.Cluster {
 		_, err = copied.Commit(ctx, kv.Txn{Ops: []kv.Op{{Key: c.Key, Value: c.Value, Delete: c.Deleted}}})
 	}
 	got, scanErr := recordsIn(ctx, copied, of)
-	c, newErr := clusterOn(copied)
+	c, newErr := soundness.Open(copied)
 	if err := errors.Join(err, scanErr, newErr); err != nil || !slices.EqualFunc(got, want, func(x, y kv.Record) bool {
 		return x.Key == y.Key && bytes.Equal(x.Value, y.Value)
 	}) {
@@ -117,24 +121,4 @@ func reimport(t *rapid.T, name, doc string) *store.Cluster {
 		t.Fatalf("import of the export of %s: %v", name, err)
 	}
 	return c
-}
-
-// yes is a peer that accepts everything, and the dialer that returns it.
-type yes struct{}
-
-func (yes) Dial(context.Context, store.Link) (store.Peer, error) { return yes{}, nil }
-
-func (yes) ClusterID(context.Context) (string, error) { return "b", nil }
-
-func (yes) Half(_ context.Context, name string) (store.Half, error) {
-	id := link.ID{15: byte(len(name)), 14: name[0]}
-	return store.Half{ID: id, Mode: link.ModeBidirectional, ConnectionMode: link.ConnectionOutbound}, nil
-}
-
-func (yes) PeerTopic(_ context.Context, id link.ID, _ string) (store.PeerTopic, error) {
-	return store.PeerTopic{LinkID: id, Exists: true, Readable: true, Partitions: 1, Status: fsm.Regular, EndOffsets: []int64{9}}, nil
-}
-
-func (yes) Inbound(_ context.Context, r store.PeerRequest) (store.PeerReply, error) {
-	return store.PeerReply{Status: link.MirrorPendingMirror, Sequence: r.Sequence}, nil
 }

@@ -1,10 +1,12 @@
-package kvtest
+package backendtest
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
 
 // benchRecords and benchValue are the number and the size of the records.
@@ -16,7 +18,7 @@ const (
 // Bench measures a backend with 10 000 records of 300 bytes: get, put, cas, txn of 8
 // operations, page of 100 records, watch from commit to change. The names of the
 // benchmarks never change, so that runs can be compared.
-func Bench(b *testing.B, open func(tb TB) kv.Backend) {
+func Bench(b *testing.B, open func(tb kvtest.TB) kv.Backend) {
 	b.Helper()
 	value := make([]byte, benchValue)
 	keys := make([]string, benchRecords)
@@ -69,7 +71,7 @@ func Bench(b *testing.B, open func(tb TB) kv.Backend) {
 					return err
 				}
 			}
-			return errPatience
+			return errors.New("the watch has ended before the change")
 		}},
 	} {
 		b.Run(c.name, func(b *testing.B) {
@@ -89,3 +91,5 @@ func Bench(b *testing.B, open func(tb TB) kv.Backend) {
 		})
 	}
 }
+
+func errorOf[T any](_ T, err error) error { return err }

@@ -1,4 +1,4 @@
-package storetest_test
+package backendtest_test
 
 import (
 	"context"
@@ -8,25 +8,30 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
-	"github.com/clusterlink-go/clusterlink/store/storetest"
 )
 
 func TestMetamorphic(t *testing.T) {
 	testsize.Soak(t, 3000)
-	storetest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
+	backendtest.Metamorphic(t, map[string]func(tb kvtest.TB) kv.Backend{
 		"memstore":           open,
 		"memstore of others": shared,
 		"short pages":        func(tb kvtest.TB) kv.Backend { return shortPages{open(tb)} },
 	})
 }
 
-// shared is a backend that another cluster uses, too.
-func shared(tb kvtest.TB) kv.Backend {
+func open(tb kvtest.TB) kv.Backend {
 	s := memstore.New(nil)
 	tb.Cleanup(func() { s.Close() })
+	return s
+}
+
+// shared is a backend that another cluster uses, too.
+func shared(tb kvtest.TB) kv.Backend {
+	s := open(tb)
 	for range 3 {
 		if _, err := s.Commit(tb.Context(), kv.Txn{Ops: []kv.Op{{Key: "c/z/l/L"}, {Key: "c/a"}}}); err != nil {
 			tb.Fatalf("%v", err)

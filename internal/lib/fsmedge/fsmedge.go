@@ -1,4 +1,5 @@
-package fsmtest
+// Package fsmedge finds facts under which each row of a table applies, for package fsmtest and the benchmarks.
+package fsmedge
 
 import (
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -11,16 +12,16 @@ type Edge struct {
 	Facts fsm.Facts
 }
 
-// Edges lists every row of a table that can apply, including rejections and no-ops, in the
+// All lists every row of a table that can apply, including rejections and no-ops, in the
 // order of states, events and guards.
-func Edges(t *fsm.Table) []Edge {
+func All(t *fsm.Table) []Edge {
 	var edges []Edge
 	events := t.Events()
 	for _, s := range t.States() {
 		for _, e := range events {
 			cell := t.Cell(s, e)
 			for i, o := range cell {
-				if f, ok := witness(cell, i, o.Guard.Need); ok {
+				if f, ok := Witness(cell, i, o.Guard.Need); ok {
 					edges = append(edges, Edge{Row: fsm.Row{From: s, On: e, Outcome: o}, Facts: f})
 				}
 			}
@@ -29,8 +30,8 @@ func Edges(t *fsm.Table) []Edge {
 	return edges
 }
 
-// witness adds facts to f until no guard before the i-th is met.
-func witness(cell []fsm.Outcome, i int, f fsm.Facts) (fsm.Facts, bool) {
+// Witness adds facts to f until no guard before the i-th of a cell is met. It reports whether the i-th then applies.
+func Witness(cell []fsm.Outcome, i int, f fsm.Facts) (fsm.Facts, bool) {
 	if !cell[i].Guard.Holds(f) {
 		return 0, false
 	}
@@ -40,7 +41,7 @@ func witness(cell []fsm.Outcome, i int, f fsm.Facts) (fsm.Facts, bool) {
 		}
 		for _, one := range fsm.AllFacts() {
 			if before.Guard.Forbid.Has(one) {
-				if g, ok := witness(cell, i, f|one); ok {
+				if g, ok := Witness(cell, i, f|one); ok {
 					return g, true
 				}
 			}
@@ -50,4 +51,5 @@ func witness(cell []fsm.Outcome, i int, f fsm.Facts) (fsm.Facts, bool) {
 	return f, true
 }
 
-func (e Edge) moves() bool { return e.Verdict == fsm.Accept && e.To != e.From }
+// Moves reports whether the row changes the state.
+func (e Edge) Moves() bool { return e.Verdict == fsm.Accept && e.To != e.From }

@@ -1,4 +1,6 @@
-package storetest
+// Package soundness checks the records of a cluster on a backend, and lets calls race for a name. Package storetest and
+// the tests of backends with several processes share it.
+package soundness
 
 import (
 	"context"
@@ -7,6 +9,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -14,14 +17,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
-// Sound returns an error if the records of cluster a on a backend contradict each other, for
-// example after a [Mix]. It checks that no two links own the same topic or prefix, that each
+// patience ends a watch that would hang. No test depends on its exact value.
+const patience = 10 * time.Second
+
+// Check returns an error if the records of cluster a on a backend contradict each other, for
+// example after concurrent calls. It checks that no two links own the same topic or prefix, that each
 // topic is found by its name, that counts and lists by status match the mirrors, that exactly
 // the unused links can be deleted, and that the changes of the watch result in the current
 // state. The watch begins after revision from, at which the cluster had no records. The
 // backend must have kept the changes since then, and nothing may write during the call.
-func Sound(ctx context.Context, b kv.Backend, from kv.Revision) error {
-	c, err := clusterOn(b)
+func Check(ctx context.Context, b kv.Backend, from kv.Revision) error {
+	c, err := Open(b)
 	if err != nil {
 		return err
 	}
@@ -33,7 +39,12 @@ func Sound(ctx context.Context, b kv.Backend, from kv.Revision) error {
 	return err
 }
 
-// soundState is [Sound] without the watch.
+// CheckState is [Check] without the watch.
+func CheckState(ctx context.Context, c *store.Cluster) error {
+	_, _, err := soundState(ctx, c)
+	return err
+}
+
 func soundState(ctx context.Context, c *store.Cluster) (*sounding, *store.Snapshot, error) {
 	snap, err := c.Snapshot(ctx)
 	if err != nil {
@@ -165,7 +176,7 @@ func (w *sounding) watch(ctx context.Context, b kv.Backend, snap *store.Snapshot
 
 func (w *sounding) linkChange(e store.WatchEvent, links map[string]store.Link, mirrors map[string]store.Mirror) {
 	was, known := links[e.Link]
-	if known != (e.OldLink != nil) || known && (e.OldLink.ID != was.ID || linkText(e.OldLink) != linkText(&was)) {
+	if known != (e.OldLink != nil) || known && (e.OldLink.ID != was.ID || LinkText(e.OldLink) != LinkText(&was)) {
 		w.bad("revision %d: link %s was %+v, but the watch reports that it was %+v", e.Revision, e.Link, was, e.OldLink)
 	}
 	if e.NewLink != nil {
