@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm/procedure"
-	"github.com/clusterlink-go/clusterlink/link"
 )
 
 var comparisons = flag.Int("comparisons", 7, "number of seeds on which the scripts and package procedure are compared")
@@ -64,6 +63,7 @@ func (s *service) finish() bool {
 		for _, p := range s.running {
 			_, waits := p.Step(s.t.Context(), s, s.now)
 			s.waits = append(s.waits, waits...)
+			s.decideAsAScript(p, waits)
 		}
 		if len(s.waits) == 0 {
 			return true
@@ -72,6 +72,20 @@ func (s *service) finish() bool {
 		s.now = s.now.Add(time.Minute)
 	}
 	return false
+}
+
+// decideAsAScript makes the decisions that a script makes by itself, and for which a procedure waits.
+func (s *service) decideAsAScript(p *procedure.Procedure, waits []procedure.Wait) {
+	for _, w := range waits {
+		switch spec := p.Spec(); w.Code {
+		case "mirror-paused":
+			s.request("POST", spec.To, "/links/"+spec.Link+"/mirrors:resume", `{"mirror_topic_names":["`+w.Topic+`"]}`)
+		case "maybe-failed-over":
+			if err := p.AcceptAsIs(w.Topic); err != nil {
+				s.t.Fatal(err)
+			}
+		}
+	}
 }
 
 // Two places get the same scenario. A script runs in one, and package procedure in the other. If both finish, they end in
@@ -102,7 +116,6 @@ func compareDrill(t *testing.T, seed uint64, task string) {
 	s := newService(d.place)
 	d.beginProcedures(s)
 	d.disturb(seed)
-	isPaused := slices.Contains(slices.Collect(maps.Values(d.statuses(west))), link.MirrorPaused) // only a script resumes it
 	isDone := s.finish()
 
 	switch {
@@ -110,7 +123,7 @@ func compareDrill(t *testing.T, seed uint64, task string) {
 		if got, want := d.states(), scripted.states(); !maps.Equal(got, want) {
 			t.Errorf("the procedures end in\n%v\nand the script in\n%v", got, want)
 		}
-	case d.undisturbed && !isPaused:
+	case d.undisturbed:
 		t.Errorf("the script has the exit code %d, and the procedures wait for %v\n%s", code, s.waits, stderr)
 	default:
 		t.Skipf("an operator is needed: the script has the exit code %d, and the procedures wait for %v", code, s.waits)
