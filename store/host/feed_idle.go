@@ -37,6 +37,8 @@ type idleWatch struct {
 	// description is the [SourceTopic.fingerprint] of the last description of the source that [Job.CheckSource] has
 	// accepted. If a later one differs, the topic's Fetch is woken.
 	description uint64
+	// log is the mirror topic's log at that check.
+	log mirrorLog
 }
 
 func (w *idleWatch) pause() time.Duration {

@@ -180,7 +180,8 @@ func TestALogThatLeavesARunningCopierEndsNoMirroring(t *testing.T) {
 			west.alter(link.Pause, "t")
 			time.AfterFunc(time.Second, func() { west.alter(link.Resume, "t") })
 		},
-		"a busy topic": func(east, _ *copying) { time.AfterFunc(time.Second, func() { east.produce("t", 0, "b") }) },
+		"an idle topic": func(_, _ *copying) { time.Sleep(5 * time.Minute) },
+		"a busy topic":  func(east, _ *copying) { time.AfterFunc(time.Second, func() { east.produce("t", 0, "b") }) },
 		"after a deletion that has failed": func(_, west *copying) {
 			if err := west.Delete(west.t.Context(), "t", func() error { return errBadDisk }); !errors.Is(err, errBadDisk) {
 				west.t.Errorf("the deletion has the error %v", err)
@@ -205,6 +206,36 @@ func TestALogThatLeavesARunningCopierEndsNoMirroring(t *testing.T) {
 			west.must(west.edit("t", func(t *fakeplane.Topic) { *t = volume })())
 			east.produce("t", 0, "c")
 			time.Sleep(time.Minute)
+			west.wantValues("t", east.logs.Values("t", 0)...)
+			west.must(west.health())
+		})
+	}
+}
+
+func TestAnIdleTopicWhoseLogCannotBeDescribedIsAnAlarm(t *testing.T) {
+	for name, fault := range map[string]func() (hook func(context.Context, string, string) error, end func()){
+		"an error": func() (func(context.Context, string, string) error, func()) {
+			return func(context.Context, string, string) error { return errBadDisk }, func() {}
+		},
+		"a call that ignores its context": func() (func(context.Context, string, string) error, func()) {
+			ended := make(chan struct{})
+			return func(context.Context, string, string) error { <-ended; return nil }, func() { close(ended) }
+		},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newMirrored(t, nil)
+			time.Sleep(5 * time.Minute)
+			hook, end := fault()
+			west.setHook(hook)
+			time.Sleep(3 * time.Minute)
+			if west.health() == nil {
+				t.Error("the health check passes")
+			}
+
+			west.setHook(nil)
+			end()
+			east.produce("t", 0, "b")
+			time.Sleep(2 * time.Minute)
 			west.wantValues("t", east.logs.Values("t", 0)...)
 			west.must(west.health())
 		})
