@@ -65,10 +65,10 @@ func TestNoWishForADryRunChangesAnything(t *testing.T) {
 					t.Errorf("with ?%s and %s, the answer is %d %s; want it accepted: %t", query, wish, reply.Status, reply.Body, isAccepted)
 				}
 			}
-			for _, query := range []string{"validateOnly=true", "dry_run=true", "dry-run", "dryRun=All", "validate_only=false&validate_only=true"} {
+			for _, query := range []string{"validateOnly=true", "dry_run=true", "dry-run", "dryRun=All", "validate_only=false&validate_only=true", "x=1?validate_only=true"} {
 				send(query, "", false)
 			}
-			for _, wish := range []string{`"dry_run":true`, `"validateOnly" : "true"`, `"dry-run":1`} {
+			for _, wish := range []string{`"dry_run":true`, `"validateOnly" : "true"`, `"dry-run":1`, `"options":{"a":[1],"dry_run":true}`} {
 				send("", wish, false)
 				send("validate_only=false", wish, false)
 				send("validate_only=true", wish, c.hasDryRun)

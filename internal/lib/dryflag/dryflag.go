@@ -2,6 +2,7 @@
 package dryflag
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,6 +14,21 @@ import (
 func Asks(name, value string) bool {
 	isFalse := slices.Contains(falseWords, strings.ToLower(strings.TrimSpace(value)))
 	return !isFalse && spelling.Nearest(name, "validate_only", "dry_run") != ""
+}
+
+// InQuery returns the name of a parameter that asks for a dry run, or "". A second question mark, as in
+// ?force=true?dry_run=true, makes such a parameter a part of a value.
+func InQuery(query map[string][]string) string {
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		for _, value := range query[name] {
+			for parameter := range strings.SplitSeq(name+"="+value, "?") {
+				if name, value, _ := strings.Cut(parameter, "="); Asks(name, value) {
+					return name
+				}
+			}
+		}
+	}
+	return ""
 }
 
 var falseWords = []string{"false", "f", "no", "n", "off", "0", "none", "null"}

@@ -1,6 +1,7 @@
 package dryflag
 
 import (
+	"net/url"
 	"strings"
 	"testing"
 )
@@ -13,6 +14,18 @@ func TestAsks(t *testing.T) {
 	} {
 		if name, value, _ := strings.Cut(flag, "="); Asks(name, value) != want {
 			t.Errorf("%s asks for a dry run: %t, want %t", flag, !want, want)
+		}
+	}
+}
+
+func TestInQuery(t *testing.T) {
+	for query, want := range map[string]string{
+		"force=true&dry_run": "dry_run", "x=1?validate_only=true": "validate_only", "validate_only=false&validate_only=true": "validate_only",
+		"": "", "x=1?validate_only=false": "", "link_name=dry_run": "",
+	} {
+		values, err := url.ParseQuery(query)
+		if got := InQuery(values); got != want || err != nil {
+			t.Errorf("in %q, the parameter %q asks for a dry run, want %q; error %v", query, got, want, err)
 		}
 	}
 }

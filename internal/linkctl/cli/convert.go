@@ -224,6 +224,9 @@ func (c *converter) dropsDryRun(d *lint.Definition) bool {
 	if slices.ContainsFunc(d.Item.Findings, isIgnored) || d.Read != nil && slices.ContainsFunc(d.Read.Rest().Findings, isIgnored) {
 		return true // it is where the API ignores it, and no output keeps it
 	}
+	if d.Item.MayBeDryRun {
+		return true
+	}
 	return d.Item.ValidateOnly && c.to != reader.JSON && c.to != reader.CLI
 }
 

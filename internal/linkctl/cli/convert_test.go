@@ -364,13 +364,17 @@ func TestConvertDropsNoDryRun(t *testing.T) {
 func TestConvertDropsNoMisplacedDryRun(t *testing.T) {
 	const body = `"source_cluster_id":"lkc-east","configs":[{"name":"bootstrap.servers","value":"east.example.com:9092"}]}`
 	repository(t, fileTexts{
-		"body.json": `{"validate_only":true,` + body,
-		"number.sh": "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only=1' -d '{" + body + "'",
-		"html.sh":   "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_link=true&amp;validate_only=true' -d '{" + body + "'",
-		"marks.sh":  "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_link=true?validate_only=true' -d '{" + body + "'",
-		"query.sh":  "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&dry_run=true' -d '{" + body + "'",
+		"body.json":   `{"validate_only":true,` + body,
+		"number.sh":   "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only=1' -d '{" + body + "'",
+		"html.sh":     "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_link=true&amp;validate_only=true' -d '{" + body + "'",
+		"marks.sh":    "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_link=true?validate_only=true' -d '{" + body + "'",
+		"query.sh":    "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&dry_run=true' -d '{" + body + "'",
+		"nested.json": `{"options":{"dryRun":true},` + body,
+		"variable.sh": "curl -H 'Content-Type: application/json' \"https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only=$DRY\" -d '{" + body + "'",
+		"bare.sh":     "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only' -d '{" + body + "'",
+		"twice.sh":    "curl -H 'Content-Type: application/json' 'https://h/kafka/v3/clusters/lkc-west/links?link_name=dr&validate_only=false&validate_only=true' -d '{" + body + "'",
 	})
-	for _, file := range []string{"body.json", "query.sh", "number.sh", "html.sh", "marks.sh"} {
+	for _, file := range []string{"body.json", "query.sh", "number.sh", "html.sh", "marks.sh", "nested.json", "variable.sh", "bare.sh", "twice.sh"} {
 		if code, out, notes := call("convert", "--to", "cli", file); code != exitInvalid || out != "" || !strings.Contains(notes, "it is a dry run") {
 			t.Errorf("%s: exit code %d\n%s%s", file, code, out, notes)
 		}

@@ -66,6 +66,8 @@ type Item struct {
 	// ValidateOnly and NoValidate are the query parameters validate_only=true and validate_link=false, as
 	// --dry-run or --validate-only, and --no-validate ask for them.
 	ValidateOnly, NoValidate bool
+	// MayBeDryRun is set if the address asks for a dry run in another way than ValidateOnly needs, such as by a variable.
+	MayBeDryRun bool
 	// NameGiven says that there is a name, which may be empty.
 	NameGiven bool
 	// AskForCluster keeps the script that [Write] returns from using the active cluster of the Confluent CLI: if the
