@@ -1,4 +1,4 @@
-package display
+package store
 
 import (
 	"slices"
@@ -27,12 +27,12 @@ func TestStoredFor(t *testing.T) {
 					want = append(want, s)
 				}
 			}
-			if got := StoredFor(shown, l); !slices.Equal(got, want) {
+			if got := storedFor(shown, l); !slices.Equal(got, want) {
 				t.Errorf("%+v: %s is stored as %v, want %v", l, shown, got, want)
 			}
 		}
 	}
-	if StoredFor("", fsm.HalfState{}) != nil {
+	if storedFor("", fsm.HalfState{}) != nil {
 		t.Error("the empty status stands for something")
 	}
 }
