@@ -113,6 +113,25 @@ func TestDecisionsAfterTheLinkHasFailed(t *testing.T) {
 	}
 }
 
+func TestAProcedureThatWasGivenUpIsNoSuccessAfterARestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newSite(t)
+		time.Sleep(time.Minute)
+		if err := s.runFor(t, 500*time.Millisecond, procedure.Migration, "east", "west", decisions{}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatal(err)
+		}
+		if err := s.runFor(t, 0, procedure.Migration, "east", "west", decisions{giveUp: true}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatal(err)
+		}
+
+		err := s.runFor(t, time.Minute, procedure.Migration, "east", "west", decisions{})
+		s.wantLastCall(t, "start east orders")
+		if err == nil || !strings.Contains(err.Error(), "given up") {
+			t.Errorf("the migration returns %v, although the applications are back on east", err)
+		}
+	})
+}
+
 // switchOver is the example of the README.
 func switchOver(ctx context.Context, env procedure.Env) error {
 	spec := procedure.Spec{Kind: procedure.SwitchOver, Link: "dr", From: "east", To: "west", AllTopics: true}
