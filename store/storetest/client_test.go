@@ -208,3 +208,79 @@ func TestTopicsThatComeAndGoAreNoFalseAlarm(t *testing.T) {
 		s.Check(t, opener(""))
 	}
 }
+
+func TestARunThatSkipsAllSaysWhy(t *testing.T) {
+	setChecks(t, 1)
+	report := reportOf(t, func(*storetest.Env) (storetest.Pass, error) {
+		return nil, fmt.Errorf("a failback: %w", errors.ErrUnsupported)
+	}, storetest.Failback)
+	if want := "more: open: a failback"; !report.Failed() || !strings.Contains(report.log, want) {
+		t.Errorf("the report is\n%s\n%s\nwant a failure with %q", report.text, report.log, want)
+	}
+}
+
+func TestALastRequestThatEndsTheMirroringIsFound(t *testing.T) {
+	const (
+		names  = `{"mirror_topic_names":["orders"]}`
+		paused = "/configs/cluster.link.paused"
+	)
+	type call struct{ method, path, body string }
+	deleteLink := call{"DELETE", "?force=true", ""}
+	for name, c := range map[string]struct {
+		scenario storetest.Scenario
+		onTo     bool
+		calls    []call
+		want     string
+	}{
+		"deletes the link": {storetest.Scenario{Procedure: storetest.SwitchOver}, false, []call{deleteLink}, "does not mirror orders: it is REGULAR"},
+		"pauses the topic": {storetest.Scenario{Procedure: storetest.SwitchOver}, false, []call{{"POST", "/mirrors:pause", names}}, "does not mirror orders: it is PAUSED"},
+		"pauses the link":  {storetest.Scenario{Procedure: storetest.SwitchOver}, false, []call{{"PUT", paused, `{"value":"true"}`}}, "has paused the link"},
+		"fails over again": {storetest.Scenario{Procedure: storetest.Failback}, false, []call{{"POST", "/mirrors:failover", names}}, "does not mirror orders: it is STOPPED"},
+		"resumes what it has paused": {storetest.Scenario{Procedure: storetest.SwitchOver}, false, []call{
+			{"POST", "/mirrors:pause", names}, {"POST", "/mirrors:resume", names}, {"PUT", paused, `{"value":"true"}`}, {"PUT", paused, `{"value":"false"}`},
+		}, ""},
+		"deletes the link of other topics": {storetest.Scenario{Procedure: storetest.Migration, Topics: 2, Unselected: 1}, true, []call{deleteLink}, "deletes the link of orders"},
+		"deletes the link of its own":      {storetest.Scenario{Procedure: storetest.Migration, Topics: 2}, true, []call{deleteLink}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			report := &rapidReport{T: t}
+			c.scenario.Check(report, func(env *storetest.Env) (storetest.Pass, error) {
+				s, err := openService(env, "")
+				if err != nil {
+					return nil, err
+				}
+				s.only = env.Select()
+				cluster := env.From
+				if c.onTo {
+					cluster = env.To
+				}
+				return func(ctx context.Context) (bool, error) {
+					if done, err := s.Pass(ctx); !done {
+						return false, err
+					}
+					for _, call := range c.calls {
+						if _, err := s.request(ctx, cluster, call.method, call.path, []byte(call.body)); err != nil {
+							env.Errorf("the last request fails: %v", err)
+						}
+					}
+					return true, env.Sleep(ctx, time.Second)
+				}, nil
+			})
+			if !strings.Contains(report.text, c.want) || report.Failed() != (c.want != "") {
+				t.Errorf("the failure is %q, want %q", report.text, c.want)
+			}
+		})
+	}
+}
+
+func TestAStuckClientGetsItsTimeInFewPasses(t *testing.T) {
+	var passes []time.Time
+	got := failureIn(t, storetest.Scenario{Procedure: storetest.Failover, Topics: 30}, func(_ context.Context, env *storetest.Env) (bool, error) {
+		passes = append(passes, env.Now())
+		return false, nil
+	})
+	took := passes[len(passes)-1].Sub(passes[0])
+	if !strings.Contains(got, "not done 1h0m0s after the cure") || len(passes) > 200 || took < 55*time.Minute {
+		t.Errorf("after %d passes in %v, the failure is %q; want an hour in at most 200 passes", len(passes), took, got)
+	}
+}
