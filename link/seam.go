@@ -8,6 +8,8 @@ type keySeam struct{}
 
 type seamField = hidden.Field[keySeam]
 
+var _ seamField = Decoder{}.seamField // only keyinfo reads the field
+
 func (keySeam) SuggestKey(name string) (string, bool) { return suggestKey(name) }
 func (keySeam) NonLinkKey(name string) (string, bool) { return nonLinkKey(name) }
 func (keySeam) Secretive(name string) bool            { return secretive(name) }

@@ -11,5 +11,7 @@ type partSeam struct{}
 
 type seamField = hiddenfield.Field[partSeam]
 
+var _ seamField = Definition{}.seamField // only partcheck reads the field
+
 func (partSeam) Between(a, b *Definition) (Shape, Problems) { return checkBetween(a, b) }
 func (partSeam) Findings(list []link.Finding) Problems      { return problemsOfFindings(list) }

@@ -137,18 +137,6 @@ func (r *testResults) add(id testID, action string, output []string, out io.Writ
 	}
 }
 
-// merge adds the counts of other results.
-func (r *testResults) merge(other *testResults) {
-	r.passed += other.passed
-	r.failed += other.failed
-	if r.skipped == nil {
-		r.skipped = map[skippedTest]int{}
-	}
-	for test, n := range other.skipped {
-		r.skipped[test] += n
-	}
-}
-
 // printUnfinished prints the output of the tests that ran when a package crashed or timed out.
 func printUnfinished(out io.Writer, running map[testID][]string, pkg string) {
 	for id, output := range running {
