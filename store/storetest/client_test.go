@@ -209,6 +209,28 @@ func TestTopicsThatComeAndGoAreNoFalseAlarm(t *testing.T) {
 	}
 }
 
+func TestAFailoverMayWaitOnlyForAnOldStop(t *testing.T) {
+	waits := func(*storetest.Env) (storetest.Pass, error) {
+		return func(context.Context) (bool, error) { return false, nil }, nil
+	}
+	for name, c := range map[string]struct {
+		history   clustertest.History
+		isExcused bool
+	}{
+		"no stop":       {clustertest.History{{Kind: clustertest.MoveWait, Seconds: 1200}}, false},
+		"a recent stop": {clustertest.History{{Kind: clustertest.MoveWait, Seconds: 1200}, {Kind: clustertest.MoveFailover}}, false},
+		"an old stop":   {clustertest.History{{Kind: clustertest.MoveFailover}, {Kind: clustertest.MoveWait}, {Kind: clustertest.MoveWait, Seconds: 1200}}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			report := &rapidReport{T: t}
+			storetest.Scenario{Procedure: storetest.Failover, History: c.history}.Check(report, waits)
+			if strings.Contains(report.text, `"it ends"`) == c.isExcused {
+				t.Errorf("the report is %q; want an excuse: %t", report.text, c.isExcused)
+			}
+		})
+	}
+}
+
 func TestARunThatSkipsAllSaysWhy(t *testing.T) {
 	setChecks(t, 1)
 	report := reportOf(t, func(*storetest.Env) (storetest.Pass, error) {

@@ -113,6 +113,26 @@ func TestDecisionsAfterTheLinkHasFailed(t *testing.T) {
 	}
 }
 
+func TestAFailoverToOldCopiesNeedsConsent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, w := newSite(t)
+		w.CreateTopic("east", "refunds", 1)
+		w.Mirror("west", "dr", "refunds")
+		if err := s.runFor(t, time.Minute, procedure.Failover, "east", "west", decisions{}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Hour)
+
+		if err := s.runFor(t, 5*time.Second, procedure.Failover, "east", "west", decisions{}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("a failover without consent returns %v", err)
+		}
+		if err := s.runFor(t, time.Minute, procedure.Failover, "east", "west", decisions{asIs: "orders refunds"}); err != nil {
+			t.Fatal(err)
+		}
+		s.wantLastCall(t, "start west orders refunds")
+	})
+}
+
 func TestAProcedureThatWasGivenUpIsNoSuccessAfterARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := newSite(t)
