@@ -72,13 +72,13 @@ func (n apiName) String() string { return strings.TrimRight(n.pkg+"."+n.name+"."
 func removedWithoutStep(released, today files) (missing []string) {
 	before, now := exportedNames(released), exportedNames(today)
 	pages := codeOfUserPages(released)
-	steps := stepEnd.Split(string(today[changelogFile]), -1)
+	subjects := stepSubject.FindAllString(string(today[changelogFile]), -1)
 
 	for name := range before {
 		if now[name] || name.name != "" && !now[name.owner()] {
 			continue
 		}
-		if slices.ContainsFunc(steps, func(step string) bool { return namesInCode(step, name) }) {
+		if slices.ContainsFunc(subjects, func(subject string) bool { return namesInCode(subject, name) }) {
 			continue
 		}
 		if page := pageThatShows(pages, name); page != "" {
@@ -131,8 +131,8 @@ var (
 	code = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
 	// goLink matches a link to a Go file.
 	goLink = regexp.MustCompile(`\]\(([\w./-]+\.go)[)#]`)
-	// stepEnd separates the rows, items and paragraphs of the changelog.
-	stepEnd = regexp.MustCompile(`\r?\n(?:\r?\n|\||- )`)
+	// stepSubject matches the first cell of a row in the changelog. The second one has the names to use instead.
+	stepSubject = regexp.MustCompile(`(?m)^\|[^|\n]*`)
 )
 
 // isUserPage reports whether a file is a manual. The pages for contributors and about earlier commits are not.

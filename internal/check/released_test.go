@@ -29,7 +29,8 @@ func TestRemovedNamesNeedAStep(t *testing.T) {
 		"a function":                 {removed: []string{"func New() *Worker"}, want: []string{"fsm/work.New"}},
 		"a function with its step":   {removed: []string{"func New() *Worker"}, changelog: "| `work.New` | Call `Open`. |"},
 		"the step of a namesake":     {removed: []string{"func New() *Worker"}, changelog: "| `host.New` | |\n| `work.Open` | |", want: []string{"fsm/work.New"}},
-		"a name that is no code":     {removed: []string{"func New() *Worker"}, changelog: "New work.", want: []string{"fsm/work.New"}},
+		"the advice of another step": {removed: []string{"func New() *Worker"}, changelog: "| `work.Open` | Call `New`. |", want: []string{"fsm/work.New"}},
+		"a name that is no code":     {removed: []string{"func New() *Worker"}, changelog: "| New work. | |", want: []string{"fsm/work.New"}},
 		"a name for contributors":    {removed: []string{"func Hidden()"}},
 		"a name in a linked example": {removed: []string{"func Linked()"}, want: []string{"fsm/work.Linked"}},
 		"a method":                   {removed: []string{"method (*Worker) Request() error"}, want: []string{"fsm/work.Worker.Request"}},
@@ -40,7 +41,7 @@ func TestRemovedNamesNeedAStep(t *testing.T) {
 			want:    []string{"fsm/work.Worker"},
 		},
 		"the package":               {removed: []string{api}, want: []string{"fsm/work"}},
-		"the package with its step": {removed: []string{api}, changelog: "- Replace `fsm/work`."},
+		"the package with its step": {removed: []string{api}, changelog: "| `fsm/work` | Replace it. |"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			left := api
