@@ -130,6 +130,9 @@ func TestAFailoverToOldCopiesNeedsConsent(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.wantLastCall(t, "start west orders refunds")
+		if err := s.runFor(t, time.Minute, procedure.Failover, "east", "west", decisions{asIs: "orders refunds"}); err != nil {
+			t.Fatalf("a failover that begins with the consent returns %v", err)
+		}
 	})
 }
 
