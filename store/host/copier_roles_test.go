@@ -281,3 +281,29 @@ func TestATopicThatIsFencedDuringItsDeletionCanBeCreatedAgain(t *testing.T) {
 		east.produce("t", 0, "new")
 	})
 }
+
+func TestAFenceWaitsForATransactionThatAMissingLeaderHides(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.alter(link.Failover, "t")
+		west.awaitStatus("t", link.MirrorStopped, time.Minute)
+		east.change("t", func(t *fakeplane.Topic) {
+			east.logs.Append(&t.Partitions[0], fakeplane.Record{Value: "b", Transaction: 1})
+			t.Partitions[0].Leaderless = true
+		})
+
+		east.alter(link.TruncateAndRestore, "t")
+		time.Sleep(2 * time.Minute)
+		east.must(east.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].Leaderless = false })())
+		time.Sleep(2 * time.Minute)
+		if m := east.mirror("t"); !m.State.Unfenced {
+			t.Fatalf("the topic is %s and fenced, although a client's transaction is open", m.Status)
+		}
+
+		east.alter(link.Failover, "t")
+		east.awaitStatus("t", link.MirrorStopped, time.Minute)
+		if end := east.end("t", 0); end != 2 {
+			t.Errorf("the log ends at %d, want 2: the client's transaction must stay open", end)
+		}
+	})
+}
