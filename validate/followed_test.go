@@ -83,6 +83,7 @@ func TestAValueThatIsNotFollowedIsAnError(t *testing.T) {
 		"principal in angle brackets": {syncingPrincipal("User:<id>"), `entry 1 has "User:<id>"`, "real name, principal or host"},
 		"principal as a variable":     {syncingPrincipal("User:${ID}"), "entry 1", "real name, principal or host"},
 		"resource from a template":    {syncingACLsWith(`"patternType"`, `"name":"{{ topic }}","patternType"`), "entry 1", "real name, principal or host"},
+		"operation as a stand-in":     {syncingACLsWith(`"operation":"any"`, `"operation":"tba"`), "selects no ACL", "Set the value itself"},
 		"operation as a reference":    {syncingACLsWith(`"operation":"any"`, `"operation":"`+aReference+`"`), "selects no ACL", "Set the value itself"},
 		"clusterLinkIds":              {syncingACLsWith(`"accessFilter"`, `"clusterLinkIds":["a"],"accessFilter"`), "has clusterLinkIds", "selects more"},
 	}
