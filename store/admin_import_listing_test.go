@@ -247,6 +247,26 @@ func TestImportListedStatuses(t *testing.T) {
 	}
 }
 
+// As a promotion, it would copy into a log that has records of its own.
+func TestImportOfARestoreThatIsBeingWithdrawn(t *testing.T) {
+	c, err := store.New("a", memstore.New(nil), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = c.ImportListings(t.Context(), &store.Listings{
+		Links: []link.LinkData{{LinkName: "L", RemoteClusterID: "b", ClusterLinkID: "AAECAwQFBgcICQoLDA0ODw", LinkState: link.LinkActive}},
+		Mirrors: []link.MirrorData{{
+			LinkName: "L", MirrorTopicName: "T", SourceTopicName: "T", MirrorStatus: link.MirrorPendingStopped, MirrorTopicError: link.MirrorIllegalState,
+		}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if m, err := c.GetMirror(t.Context(), "L", "T"); err != nil || m.State.Verb != fsm.FailingOver || !m.State.Interrupted() {
+		t.Errorf("the state is %+v, %v; want the failover of an interrupted restore", m.State, err)
+	}
+}
+
 // Two halves that were caught in the middle of a reverse find together again.
 func TestImportBothHalvesOfAReverse(t *testing.T) {
 	ctx := t.Context()

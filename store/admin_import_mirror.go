@@ -38,6 +38,9 @@ func (r *listingReader) mirror(d *link.MirrorData) *mirrorRecord {
 	switch s.Status {
 	case link.MirrorPendingStopped:
 		underway = link.Promote
+		if d.MirrorTopicError == link.MirrorIllegalState { // only the withdrawal of a restore shows this error
+			s.Verb, s.Error, underway = fsm.FailingOver, link.MirrorIllegalState, link.Failover
+		}
 	case link.MirrorPendingSynchronize, link.MirrorPendingMirror:
 		// Both halves begin with the first attempt, so that they match if both are imported.
 		underway = link.ReverseAndStart
