@@ -139,6 +139,8 @@ func drawWanted(t *rapid.T, created *link.CreateRequest) []byte {
 
 // For any link and any bytes as the wanted request, the changes of Compare are accepted. Unless it reports something as
 // invalid or fixed, a second pass has none. It resets nothing for a request that can't be read, or that has no address.
+//
+// Compare assumes nothing about the server, so it passes on a value that only this library can't follow. Create finds those.
 func TestCompareConvergesOnACluster(t *testing.T) {
 	testsize.Checks(t, 30)
 	testsize.Soak(t, 5000)
@@ -159,6 +161,10 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		if lacksAddress(wanted) && len(d.Reset) > 0 {
 			t.Fatalf("a request without an address resets %v", namesOf(d.Reset))
 		}
+		if isChangeNotFollowed(d, wanted) {
+			outcomes["not followed"]++
+			return
+		}
 		if len(d.Invalid)+len(d.Fixed) > 0 {
 			outcomes["invalid or fixed"]++
 			if _, err := r.cluster.AlterLinkConfigs(context.Background(), "L", link.NewAlterConfigsRequest(d.Changes()...), nil); err != nil {
@@ -175,6 +181,12 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		outcomes["converged"]++
 	})
 	t.Log(outcomes)
+}
+
+func isChangeNotFollowed(d *validate.Difference, wanted *link.CreateRequest) bool {
+	return slices.ContainsFunc(validate.Create(wanted, &validate.Options{Literal: true}), func(p validate.Problem) bool {
+		return p.Code == "value-not-followed" && slices.Contains(namesOf(d.Changes()), p.Key)
+	})
 }
 
 func lacksAddress(req *link.CreateRequest) bool {
