@@ -37,12 +37,14 @@ type process struct {
 	// connections has an element for each call to the store, if their number is limited.
 	connections chan struct{}
 
-	mu      sync.Mutex
-	random  *rand.Rand
-	until   map[stepKind]time.Time // the ends of faults
-	started bool                   // calls before that have no delay
-	killed  bool
-	deafAt  time.Time // watches that began before it are deaf
+	mu     sync.Mutex
+	random *rand.Rand
+	until  map[stepKind]time.Time // the ends of faults
+	// storeHangsSince is the beginning of the last storeHangs that did not continue an earlier one.
+	storeHangsSince time.Time
+	started         bool // calls before that have no delay
+	killed          bool
+	deafAt          time.Time // watches that began before it are deaf
 	// fetches and linkTasks are the calls that are running.
 	fetches   map[string]*host.Job
 	linkTasks map[string]int // by link
@@ -55,6 +57,9 @@ type process struct {
 func (p *process) inject(kind stepKind, lasts time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if kind == storeHangs && time.Now().After(p.until[kind]) {
+		p.storeHangsSince = time.Now()
+	}
 	if end := time.Now().Add(lasts); end.After(p.until[kind]) {
 		p.until[kind] = end
 	}
