@@ -90,8 +90,10 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 	switch {
 	case e.Topic != "" && e.NewMirror != nil:
 		m.mirrors[at] = *e.NewMirror
+		m.openOffsets[at.topic] = m.openOffsets[at.topic] || m.openOffsets[e.NewMirror.SourceTopic]
 		to = m.state(at)
 	case e.Topic != "":
+		m.noteRelease(at)
 		delete(m.mirrors, at)
 	case e.NewLink != nil:
 		if e.OldLink == nil {
@@ -102,6 +104,7 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 	default:
 		delete(m.links, at)
 		for _, mirror := range m.mirrorsOf(at) {
+			m.noteRelease(mirror)
 			delete(m.mirrors, mirror)
 			m.past[mirror] = append(m.past[mirror], "its link was deleted")
 		}
