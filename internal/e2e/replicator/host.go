@@ -43,6 +43,8 @@ type Options struct {
 	// source.
 	Peers func(clusterID string) store.Peer
 	Log   *slog.Logger
+	// NoTasks leaves out the tasks of links, so that only records are copied.
+	NoTasks bool
 }
 
 // Host does the work of a cluster. Several hosts with different names share it. It implements [host.Server].

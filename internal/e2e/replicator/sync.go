@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -16,6 +17,10 @@ import (
 // Tasks returns the reads and writes by which Run does the four tasks of links. The host commits no offsets of share
 // groups, because a restore would lose them, so Run names a selected one in the task's error.
 func (h *Host) Tasks() *host.Tasks {
+	if h.NoTasks {
+		return &host.Tasks{Own: link.TaskNames()}
+	}
+
 	tasks := &host.Tasks{
 		SourceTopics: h.sourceTopics, ACLs: h,
 		Offsets: h, NamedOffsets: h.namedOffsets, PartitionOffsets: h.partitionOffsets,
