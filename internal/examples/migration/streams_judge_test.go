@@ -78,9 +78,21 @@ func (s *realSource) judgeAcknowledged(server *destination, topic string, first 
 	}
 	v.lacking = s.stillAtSource(topic, absent)
 	if source.Compacted {
-		v.lacking = slices.DeleteFunc(v.lacking, func(r placed) bool { return s.hasResurrected(topic, r, acknowledged) })
+		v.lacking = slices.DeleteFunc(v.lacking, func(r placed) bool {
+			return s.isReplaced(topic, r, newest[r.key]) || s.hasResurrected(topic, r, acknowledged)
+		})
 	}
 	return v
+}
+
+// isReplaced reports whether the mirror topic's newest record of a key follows r. Each replica has its own cleaner, and the
+// one that the server has read may be down or moved by now. So it is no loss that the present leader still has r.
+func (s *realSource) isReplaced(topic string, r, newest placed) bool {
+	if newest.partition != r.partition || newest.offset <= r.offset {
+		return false
+	}
+	s.t.Logf("the source of %s still has %v, which %v has replaced", topic, r, newest)
+	return true
 }
 
 // hasResurrected reports whether a record of the source was deleted by an acknowledged tombstone that the source lacks.
