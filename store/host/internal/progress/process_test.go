@@ -230,7 +230,7 @@ func (p *process) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		rev, err = p.store.Commit(ctx, t)
 	}
 	lost := p.travel(ctx) != nil
-	if fate == 2 || isAnswerTooLate(ctx, began) || p.mayLoseAnswers() {
+	if fate == 2 || isAnswerTooLate(ctx, began) || p.hasBatchOutlasted(ctx) || p.mayLoseAnswers() {
 		p.store.excuse(rev)
 	}
 	if lost || fate == 1 || fate == 2 {
@@ -259,6 +259,12 @@ func isAnswerTooLate(ctx context.Context, began time.Time) bool {
 	}
 	deadline, limited := ctx.Value(callersDeadlineKey{}).(time.Time)
 	return limited && ctx.Err() != nil && time.Since(deadline) >= grace
+}
+
+// hasBatchOutlasted reports whether a commit was canceled on a store so slow that a batch, which first reads its counters,
+// can outlast the time for which its callers wait. A backend does not see the contexts of those callers.
+func (p *process) hasBatchOutlasted(ctx context.Context) bool {
+	return p.RoundTrip >= time.Second && p.MaxBatch != 1 && errors.Is(ctx.Err(), context.Canceled)
 }
 
 // commitLate is a commit that arrives after its caller has given up.
