@@ -85,8 +85,8 @@ func (s *realSource) judgeAcknowledged(server *destination, topic string, first 
 	return v
 }
 
-// isReplaced reports whether the mirror topic's newest record of a key follows r. Each replica has its own cleaner, and the
-// one that the server has read may be down or moved by now. So it is no loss that the present leader still has r.
+// isReplaced reports whether the mirror topic's newest record of a key follows r. Each replica has its own cleaner, so the
+// server may have read a replica without r, although the present leader still has r. That replica may be down or moved.
 func (s *realSource) isReplaced(topic string, r, newest placed) bool {
 	if newest.partition != r.partition || newest.offset <= r.offset {
 		return false
