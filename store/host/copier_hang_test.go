@@ -199,6 +199,46 @@ func TestAVerbNamesTheCallThatItWaitsFor(t *testing.T) {
 	}
 }
 
+// The source can't read a new record. Its answers then take longer than a call of Drain, as beside topics that begin to hang.
+func TestALateAnswerDoesNotEndTheAlarmOfAVerb(t *testing.T) {
+	t.Parallel()
+	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart} {
+		bubbleRun(t, string(verb), func(t *testing.T) {
+			var fails, isLate atomic.Bool
+			east, west := newMirrored(t, func(_, west *copying) {
+				west.line.onRead = func(_ context.Context, r host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+					answer, err := next()
+					i := slices.IndexFunc(answer.Chunks, func(c host.Chunk) bool { return r.Spans[c.Span].From == 1 })
+					if i < 0 || !fails.Load() {
+						return answer, err
+					}
+					if isLate.Load() {
+						time.Sleep(8 * time.Second)
+					}
+					reason := link.LinkTaskError{ErrorCode: link.TaskInternalError, ErrorMessage: "a bad sector"}
+					answer.Chunks[i] = host.Chunk{Span: answer.Chunks[i].Span, Reason: reason}
+					return answer, err
+				}
+			})
+			fails.Store(true)
+			east.produce("t", 0, "b")
+			time.Sleep(time.Second)
+			west.alter(verb, "t")
+			time.Sleep(5 * time.Second)
+
+			isLate.Store(true)
+			for range 80 {
+				west.wantReason("t", "a bad sector")
+				west.await("an alarm", 0, func() bool { return west.health() != nil })
+				time.Sleep(500 * time.Millisecond)
+			}
+			fails.Store(false)
+			west.awaitStatus("t", link.MirrorStopped, 30*time.Second)
+			west.wantValues("t", "a", "b")
+		})
+	}
+}
+
 func TestAFenceNamesAProducerThatHangs(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
