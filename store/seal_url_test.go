@@ -19,12 +19,16 @@ var valuesWithSecrets = map[string]struct {
 	key, value string
 	isURL      bool
 }{
-	"a login":                  {tokenEndpoint, "https://dr:hunter2@login.example.com/token", true},
-	"a login with a slash":     {tokenEndpoint, "https://dr:hunter2/x@login.example.com/token", true},
-	"a login without a scheme": {tokenEndpoint, "dr:hunter2@login.example.com/token", true},
-	"a parameter":              {tokenEndpoint, "https://login.example.com/token?client_secret=hunter2", true},
-	"a signature":              {"sasl.oauthbearer.jwks.endpoint.url", "https://login.example.com/keys?sig=hunter2", true},
-	"two lines as one":         {"ssl.truststore.location", "/etc/trust.jks ssl.truststore.password=hunter2", false},
+	"a login":                    {tokenEndpoint, "https://dr:hunter2@login.example.com/token", true},
+	"a login with a slash":       {tokenEndpoint, "https://dr:hunter2/x@login.example.com/token", true},
+	"a login without a scheme":   {tokenEndpoint, "dr:hunter2@login.example.com/token", true},
+	"digits and a slash":         {tokenEndpoint, "https://dr:77/hunter2@login.example.com/token", true},
+	"digits and a question mark": {tokenEndpoint, "https://dr:77?hunter2@login.example.com/token", true},
+	"digits and a number sign":   {tokenEndpoint, "https://dr:77#hunter2@login.example.com/token", true},
+	"a parameter after a URL":    {tokenEndpoint, "https://login.example.com/token?resource=https://api.example.com&sig=hunter2", true},
+	"a parameter":                {tokenEndpoint, "https://login.example.com/token?client_secret=hunter2", true},
+	"a signature":                {"sasl.oauthbearer.jwks.endpoint.url", "https://login.example.com/keys?sig=hunter2", true},
+	"two lines as one":           {"ssl.truststore.location", "/etc/trust.jks ssl.truststore.password=hunter2", false},
 }
 
 func exportOf(t *testing.T, c *store.Cluster, sealed bool) string {
@@ -91,8 +95,49 @@ func TestAKeyringAndTheSimulatorRejectANewURLWithASecret(t *testing.T) {
 	}
 }
 
+func TestAKeyringAcceptsAndListsAHarmlessURL(t *testing.T) {
+	c := withAgreeable(t, newBackend(), newRing("1"))
+	wantErrorIs(t, second(c.CreateLink(t.Context(), "L", fromB(), skipRemote())), nil)
+
+	err := setConfigs(t, c, link.SetConfig(tokenEndpoint, "https://idp:8443/users/a@b.com/token"))
+	if err == nil || !strings.Contains(err.Error(), "%40") {
+		t.Errorf("the error for an @ after a port is %v; want the hint %%40", err)
+	}
+
+	for _, url := range []string{"https://idp:8443/users/a%40b.com/token", "https://idp/token?auth=basic"} {
+		wantErrorIs(t, setConfigs(t, c, link.SetConfig(tokenEndpoint, url)), nil)
+		listed := c.Do(t.Context(), store.Call{Operation: link.OpGetConfig, Link: "L", Config: tokenEndpoint}).Body
+		wantValue(t, url+" is listed", bytes.Contains(listed, []byte(url)), true)
+	}
+}
+
+func TestAHiddenURLThatIsWrittenBackStaysAsItIs(t *testing.T) {
+	const url = "https://idp:8443/users/a@b.com/token"
+	c, dialled, err := spy(t, newBackend(), nil, nil)
+	wantErrorIs(t, err, nil)
+	wantErrorIs(t, second(c.CreateLink(t.Context(), "L", fromB(tokenEndpoint, url), skipRemote())), nil)
+
+	_, printed, _ := strings.Cut(link.NewConfig(tokenEndpoint, url).String(), "=")
+	for _, change := range []link.ConfigChange{{Name: tokenEndpoint, Null: true}, link.SetConfig(tokenEndpoint, printed)} {
+		if setConfigs(t, c, change) == nil {
+			t.Errorf("the change %v is accepted", change)
+		}
+	}
+
+	wantErrorIs(t, second(c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: "T"}, nil)), store.ErrPeerUnreachable)
+	wantValue(t, "the Dialer's URL", revealed(*dialled, tokenEndpoint), url)
+}
+
 func TestAStoredURLWithASecretGoesOnWorking(t *testing.T) {
-	const url = "https://dr:hunter2@login.example.com/token"
+	for name, url := range map[string]string{
+		"a login":           "https://dr:hunter2@login.example.com/token",
+		"an @ after a port": "https://login.example.com:8443/hunter2@shop/token",
+	} {
+		t.Run(name, func(t *testing.T) { checkStoredURLWorks(t, url) })
+	}
+}
+
+func checkStoredURLWorks(t *testing.T, url string) {
 	backend := newBackend()
 	wantErrorIs(t, second(withAgreeable(t, backend, nil).CreateLink(t.Context(), "L", fromB(tokenEndpoint, url), skipRemote())), nil)
 

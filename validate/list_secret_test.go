@@ -17,7 +17,9 @@ func TestListConfigsHidesOnlyValuesWithASecret(t *testing.T) {
 		{"sasl.mechanism", `PLAIN PlainLoginModule required username="u" password="hunter2";`, true},
 		{endpoint, "client:hunter2@idp.example.com/token", true},
 		{endpoint, "https://idp.example.com/accounts/link@shop.example.com/token", false},
-		{endpoint, "https://idp.example.com:8443/token?login_hint=link@example.com", false},
+		{endpoint, "https://idp.example.com:8443/token?login_hint=link@example.com", true}, // 8443/… may be a password
+		{endpoint, "https://idp.example.com:8443/token?login_hint=link%40example.com", false},
+		{endpoint, "https://idp.example.com/token?auth=basic", false},
 		{endpoint, "file:///var/run/tokens/link@shop", false},
 		{"acl.filters", `{"aclFilters":[{"accessFilter":{"principal":"User:spiffe://example.com/sa/link@shop","operation":"ANY"}}]}`, false},
 	} {

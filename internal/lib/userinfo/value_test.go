@@ -19,6 +19,18 @@ func TestSecretsInURLs(t *testing.T) {
 		{endpoint, "https://dr:a/b?c@idp/token", []string{"dr:a/b?c"}},
 		{endpoint, "https://dr:/b@idp/token", []string{"dr:/b"}},
 		{endpoint, "https://dr:123456/b@idp/token", []string{"dr:123456/b"}},
+		{endpoint, "https://bob:77/pw@host/token", []string{"bob:77/pw"}},
+		{endpoint, "https://bob:77?pw@host/token", []string{"bob:77?pw"}},
+		{endpoint, "https://bob:77#pw@host/token", []string{"bob:77#pw"}},
+		{endpoint, "https://dr:p@w/x@idp/token", []string{"dr:p", "dr:p@w/x"}},
+		{endpoint, "https://dr@shop:77/pw@idp/token", []string{"dr", "dr@shop:77/pw"}},
+		{endpoint, "https://dr://@idp/token", []string{"dr://"}},
+		{endpoint, "https://dr:a://b/c@idp/token", []string{"dr:a://b/c"}},
+		{endpoint, "https://idp:8443/token?login_hint=link@example.com", []string{"idp:8443/token?login_hint=link"}},
+		{endpoint, "idp:8443/link@shop", []string{"idp:8443/link"}},
+		{"client.id", "https://bob:77/pw@host", []string{"bob:77/pw"}},
+		{endpoint, "https://idp/token?resource=https://api&sig=a", []string{"a"}},
+		{endpoint, "https://idp/token?auth=basic1&authorization=Basic%20a&pass=basic", []string{"basic1", "Basic%20a", "basic"}},
 		{endpoint, "https://dr:two words@idp", []string{"dr:two words"}},
 		{endpoint, "dr:pw@idp/token", []string{"dr:pw"}},
 		{endpoint, "dr:pw@idp/token?next=https://other", []string{"dr:pw"}},
@@ -33,14 +45,17 @@ func TestSecretsInURLs(t *testing.T) {
 
 		{endpoint, "https://idp/token?tenant=1&api-version=2&response_type=token&sig=", nil},
 		{endpoint, "https://idp/accounts/link@shop/token", nil},
-		{endpoint, "https://idp:8443/token?login_hint=link@example.com", nil},
+		{endpoint, "https://idp:8443/token?login_hint=link%40example.com", nil},
+		{endpoint, "https://idp/token?login_hint=link@example.com", nil},
+		{endpoint, "https://idp/token?auth=basic&Authorization=Bearer&auth=OAuth2&sig=false", nil},
 		{endpoint, "https://[::1]:8443/link@shop", nil},
 		{endpoint, "https://[::1]/link@shop", nil},
-		{endpoint, "idp:8443/link@shop", nil},
+		{endpoint, "idp:8443/link%40shop", nil},
 		{endpoint, "file:///var/run/link@shop", nil},
 		{endpoint, "file:/var/run/link@shop", nil},
 		{"client.id", "User:link@shop", nil},
 		{"acl.filters", `{"principal":"User:spiffe://example.com/sa/link@shop"}`, nil},
+		{"acl.filters", `{"principal":"User:https://idp:8443/realm#link@shop"}`, nil},
 	} {
 		t.Run(c.value, func(t *testing.T) {
 			if got := SecretsInURLs(c.key, c.value); !slices.Equal(got, c.want) {
@@ -53,9 +68,9 @@ func TestSecretsInURLs(t *testing.T) {
 	}
 }
 
-// Each secret is a part of its value, and no path brings the login before it to light.
+// Each secret is a part of its value, no path brings the login before it to light, and every password is found.
 func FuzzSecretsInURLs(f *testing.F) {
-	for _, seed := range []string{"", "a:b@c", "://", "a://b?sig=c", `{"a":"b://c@d"}`, "[::1]:@", "?key=%"} {
+	for _, seed := range []string{"", "a:b@c", "://", "a://b?sig=c", `{"a":"b://c@d"}`, "[::1]:@", "?key=%", "77/a", "77?a", "77#a", "a://b/c", "a@b/c", "]/"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -66,6 +81,9 @@ func FuzzSecretsInURLs(f *testing.F) {
 		}
 		if value := "https://dr:pw@idp/" + text; !slices.Contains(SecretsInURLs(endpoint, value), "dr:pw") {
 			t.Errorf("the login of %q is not found", value)
+		}
+		if value := "https://dr:" + text + "@idp/token"; !HasSecret(endpoint, value) {
+			t.Errorf("the password of %q is not found", value)
 		}
 	})
 }
