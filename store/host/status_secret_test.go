@@ -95,6 +95,8 @@ func TestNoErrorOfTheServerShowsASecret(t *testing.T) {
 	const (
 		login    = `org.apache.kafka.common.security.plain.PlainLoginModule required username="link" password="hunter2-a";`
 		endpoint = "https://dr:hunter2-b@login.example.com/token?sig=hunter2-c"
+		basic    = "bGluazpodW50ZXIyLWE=" // link:hunter2-a
+		short    = "Zq7"
 	)
 	for name, c := range tellingFaults() {
 		bubbleRun(t, name, func(t *testing.T) {
@@ -107,9 +109,10 @@ func TestNoErrorOfTheServerShowsASecret(t *testing.T) {
 					if !fails.Load() {
 						return nil
 					}
-					return fmt.Errorf("no login with %q at %s, as hunter2-a is wrong", login, endpoint)
+					return fmt.Errorf("no login with %q at %s (Basic %s, key %s), as hunter2-a is wrong", login, endpoint, basic, short)
 				})
-			}, "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login, "sasl.oauthbearer.token.endpoint.url", endpoint)
+			}, "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login, "sasl.oauthbearer.token.endpoint.url", endpoint,
+				"ssl.key.password", short)
 			east.produce("t", 0, "a")
 			west.createMirrors("t")
 			west.awaitEnd("t", 0, 1, 5*time.Second)
@@ -128,8 +131,10 @@ func TestNoErrorOfTheServerShowsASecret(t *testing.T) {
 			}
 
 			for place, text := range map[string]string{"the status": health.String(), "the API or an export": api.String(), "the log": log.String()} {
-				if at := strings.Index(text, "hunter2"); at >= 0 {
-					t.Errorf("%s has a secret: %s", place, text[max(at-300, 0):at+9])
+				for _, secret := range []string{"hunter2", basic[7:15], "key " + short} {
+					if at := strings.Index(text, secret); at >= 0 {
+						t.Errorf("%s has the secret %q: %s", place, secret, text[max(at-300, 0):at+len(secret)])
+					}
 				}
 			}
 			const rest = "as [redacted] is wrong"
