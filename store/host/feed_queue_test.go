@@ -251,7 +251,7 @@ func TestAnExtraQueueAsksForAPartitionOnce(t *testing.T) {
 }
 
 func TestAnEmptyChunkNeedNotHaveAnOffset(t *testing.T) {
-	if err := new(read).problemOf(&Chunk{}, 3); err != nil {
+	if err := new(read).problemOf(&Chunk{}, 3, nil); err != nil {
 		t.Error(err)
 	}
 }

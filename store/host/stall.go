@@ -31,20 +31,17 @@ func (j *Job) ExplainDelay(partition int, cause error) {
 
 	delay := condition.Cause{}
 	if cause != nil {
-		delay = causeOfDelay(cause, secrets.Of(j.duty.link.Configs))
+		delay = causeOfDelay(hideSecrets(cause, secrets.Of(j.duty.link.Configs)))
 	}
 	j.note(condition.Delayed{{Partition: partition, Cause: delay}})
 }
 
-// causeOfDelay returns a cause without the secrets of its link.
-func causeOfDelay(err error, known secrets.Set) condition.Cause {
+// causeOfDelay returns the cause for a result of [hideSecrets].
+func causeOfDelay(err error) condition.Cause {
 	if errors.Is(err, ErrThrottled) {
-		return condition.Cause{Err: known.HideIn(err)}
+		return condition.Cause{Err: err}
 	}
-
-	reason := reasonOfDelay(err)
-	reason.Text = known.HideInText(reason.Text)
-	return condition.Cause{Err: known.HideIn(err), Reason: reason}
+	return condition.Cause{Err: err, Reason: reasonOfDelay(err)}
 }
 
 // reasonOfDelay returns what the API may show of a cause. Only the text of a [Stalled] error is meant for users.

@@ -122,26 +122,78 @@ func TestNoErrorOfTheServerShowsASecret(t *testing.T) {
 			var health, api strings.Builder
 			for range 30 {
 				time.Sleep(10 * time.Second)
-				west.must(json.NewEncoder(&health).Encode(west.host.Monitor().Status()))
-				west.must(west.host.Cluster().Export(asAdmin(t.Context()), &api, nil))
-				for _, op := range []link.Operation{link.OpGetMirror, link.OpGetLink, link.OpListConfigs} {
-					query := map[string][]string{"include_state_transition_errors": {"true"}, "include_tasks": {"true"}}
-					api.Write(west.host.Cluster().Do(asAdmin(t.Context()), store.Call{Operation: op, Link: "dr", Topic: "t", Query: query}).Body)
-				}
+				west.writeOutputs(&health, &api)
 			}
 
-			for place, text := range map[string]string{"the status": health.String(), "the API or an export": api.String(), "the log": log.String()} {
-				for _, secret := range []string{"hunter2", basic[7:15], "key " + short} {
-					if at := strings.Index(text, secret); at >= 0 {
-						t.Errorf("%s has the secret %q: %s", place, secret, text[max(at-300, 0):at+len(secret)])
-					}
-				}
-			}
+			wantNoSecrets(t, &health, &api, &log, "hunter2", basic[7:15], "key "+short)
 			const rest = "as [redacted] is wrong"
 			if inHealth, inAPI := strings.Contains(health.String(), rest), strings.Contains(api.String(), rest); !inHealth || inAPI != c.isShown {
 				t.Errorf("the status has the rest of the text: %v, and the API: %v; want true and %v", inHealth, inAPI, c.isShown)
 			}
 		})
+	}
+}
+
+// An error can outlast the password that it has, which is usually changed because of that error.
+func TestNoErrorOfTheServerShowsAFormerSecret(t *testing.T) {
+	for name, c := range tellingFaults() {
+		bubbleRun(t, name, func(t *testing.T) {
+			var fails, isChanged atomic.Bool
+			var log lockedLog
+			east, west := newCopying(t, func(east, west *copying) {
+				withHookedTasks(east, west)
+				west.logger = slog.New(slog.NewTextHandler(&log, nil))
+				c.prepare(west, func() error {
+					switch {
+					case isChanged.Load():
+						time.Sleep(20 * time.Second) // no new result replaces the error
+					case fails.Load():
+						return errors.New("hunter2 is wrong")
+					}
+					return nil
+				})
+			}, "ssl.key.password", "hunter2")
+			east.produce("t", 0, "a")
+			west.createMirrors("t")
+			west.awaitEnd("t", 0, 1, 5*time.Second)
+
+			fails.Store(true)
+			east.produce("t", 0, "b")
+			time.Sleep(2*time.Minute + 50*time.Millisecond)
+			isChanged.Store(true)
+
+			var health, api strings.Builder
+			for _, password := range []string{"second-one", "third-one"} {
+				west.alterLink("ssl.key.password", password)
+				for range 16 {
+					time.Sleep(time.Second)
+					west.writeOutputs(&health, &api)
+				}
+			}
+			wantNoSecrets(t, &health, &api, &log, "hunter2")
+		})
+	}
+}
+
+// writeOutputs writes the status to health, and an export and the API's answers about the link and its topic to api.
+func (s *copying) writeOutputs(health, api *strings.Builder) {
+	ctx := asAdmin(context.Background())
+	s.must(json.NewEncoder(health).Encode(s.host.Monitor().Status()))
+	s.must(s.host.Cluster().Export(ctx, api, nil))
+	for _, op := range []link.Operation{link.OpGetMirror, link.OpGetLink, link.OpListConfigs} {
+		query := map[string][]string{"include_state_transition_errors": {"true"}, "include_tasks": {"true"}}
+		api.Write(s.host.Cluster().Do(ctx, store.Call{Operation: op, Link: "dr", Topic: "t", Query: query}).Body)
+	}
+}
+
+func wantNoSecrets(t *testing.T, health, api, log fmt.Stringer, secrets ...string) {
+	t.Helper()
+	for place, text := range map[string]string{"the status": health.String(), "the API or an export": api.String(), "the log": log.String()} {
+		for _, secret := range secrets {
+			if at := strings.Index(text, secret); at >= 0 {
+				t.Errorf("%s has the secret %q: %s", place, secret, text[max(at-300, 0):at+len(secret)])
+			}
+		}
 	}
 }
 

@@ -150,6 +150,7 @@ func growStack(use bool) {
 // ShowFailure counts, logs and explains an error as if the attempt had returned it. An attempt that goes on for long
 // after a failure calls it meanwhile.
 func (a *Attempt) ShowFailure(ctx context.Context, err error) {
+	err = a.redact(err) // the setback may pass to another action
 	r := a.scheduler.recordSetback(a, err)
 	switch {
 	case !r.warns:
@@ -189,15 +190,20 @@ func (a *Attempt) mayWarn(message string, err error) bool {
 
 // Log logs a message with the description of the action. [Options].Redact gets the errors among attrs first.
 func (a *Attempt) Log(ctx context.Context, level slog.Level, message string, attrs ...slog.Attr) {
-	if redact := a.scheduler.opts.Redact; redact != nil {
-		for i, attr := range attrs {
-			if err, isError := attr.Value.Any().(error); isError {
-				attrs[i] = slog.Any(attr.Key, redact(a.task.Action, err))
-			}
+	for i, attr := range attrs {
+		if err, isError := attr.Value.Any().(error); isError {
+			attrs[i] = slog.Any(attr.Key, a.redact(err))
 		}
 	}
 
 	about := a.task.Action.Describe()
 	attrs = append(attrs, slog.String("what", about.What), slog.String("link", about.Link), slog.String("topic", about.Topic))
 	a.scheduler.opts.Logger.LogAttrs(ctx, level, message, attrs...)
+}
+
+func (a *Attempt) redact(err error) error {
+	if redact := a.scheduler.opts.Redact; redact != nil {
+		return redact(a.task.Action, err)
+	}
+	return err
 }
