@@ -57,13 +57,14 @@ func TestWithPeer(t *testing.T) {
 	})
 }
 
-func TestWorkYieldsFailedTopics(t *testing.T) {
+func TestWorkYieldsReadOnlyTopicsWithoutDuties(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(*scripted)
 		want    link.MirrorStatus
 	}{
-		"failed": {(*scripted).makeFailed, link.MirrorFailed},
-		"paused": {(*scripted).makePaused, ""},
+		"failed":  {(*scripted).makeFailed, link.MirrorFailed},
+		"paused":  {(*scripted).makePaused, link.MirrorPaused},
+		"stopped": {(*scripted).makeStopped, ""},
 	} {
 		runScripted(t, name, func(t *testing.T, s *scripted) {
 			c.prepare(s)

@@ -166,17 +166,22 @@ func (v *visit) limitLeftCalls(request context.Context, stopped <-chan struct{})
 }
 
 // catchPanic turns a panic of the log into an error. No caller could recover it in a goroutine of the Copier.
-func catchPanic[T any](ctx context.Context, c *Copier, call func() (T, error)) (_ T, err error) {
+func catchPanic[T any](ctx context.Context, c *Copier, call func() (T, error)) (T, error) {
+	logger := slog.Default()
+	if run := c.run.Load(); run != nil {
+		logger = run.logger
+	}
+	return catchPanicWith(ctx, logger, call)
+}
+
+// catchPanicWith is catchPanic with the logger that gets the stack.
+func catchPanicWith[T any](ctx context.Context, logger *slog.Logger, call func() (T, error)) (_ T, err error) {
 	defer func() {
 		value := recover()
 		if value == nil {
 			return
 		}
 		err = errors.New("the log has panicked")
-		logger := slog.Default()
-		if run := c.run.Load(); run != nil {
-			logger = run.logger
-		}
 		logger.LogAttrs(ctx, slog.LevelError, "a call of the log has panicked",
 			slog.Any("error", value), slog.String("stack", string(debug.Stack())))
 	}()

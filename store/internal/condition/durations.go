@@ -35,8 +35,8 @@ const (
 	stallAlarmAfter = time.Minute
 	// mismatchLasts is for a source that looks replaced or truncated. A broker may give an outdated answer for a moment.
 	mismatchLasts = 5 * time.Second
-	// logGoneAfter is for a missing log. A broker may not know a new topic yet.
-	logGoneAfter = 5 * time.Second
+	// LogGoneAfter is for a missing log. A broker may not know a new topic yet.
+	LogGoneAfter = 5 * time.Second
 )
 
 // How long a finding is valid.
