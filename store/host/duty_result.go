@@ -77,7 +77,7 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 		return "", stalledBy(reason)
 	}
 
-	d.observed.step(condition.Truncating(false))
+	d.observed.step(condition.Truncating(false), condition.LogFound{})
 	d.sync.NoteTruncation()
 	return topicID, nil
 }

@@ -17,7 +17,8 @@ import (
 // ErrLogMissing is the error of a [DataPlane] for a topic that is missing although job.Mirror.TopicID is set. Its volume
 // may only be away, so the topic stays read-only, the API and the [Monitor] show the error, and the duty is repeated.
 // Only [store.Cluster.DeleteTopic] and a failover end such a topic. If Stop returns the error, the failover ends with an
-// ordinary topic that has no log.
+// ordinary topic that has no log. If Truncate returns it for 5 seconds, the restore is interrupted: the topic becomes
+// FAILED, and accepts a failover or a new request for the restore.
 var ErrLogMissing = hostcall.ErrLogMissing
 
 // checkExists returns an error if the log of the mirror topic is missing or replaced, so that the data plane does not
@@ -79,6 +80,13 @@ func (j *Job) handleMissingLog(ctx context.Context) error {
 	case d.Kind == fsm.StopLocally:
 		j.attempt.Log(ctx, slog.LevelWarn, "a failover ends without the topic's log, so the topic becomes an ordinary one")
 		return cmp.Or(d.report(ctx, j.attempt, deletion), ErrOvertaken)
+	case d.Kind == fsm.Truncate: // PENDING_RESTORE rejects a failover, so it must not last
+		j.note(condition.LogMissed{})
+		if view(d.observed, condition.View.IsLogGone) {
+			j.note(condition.Truncating(false)) // a repeated restore is judged and logged anew
+			interrupt := func(ctx context.Context) error { return d.host.seam.InterruptRestore(ctx, d.Duty) }
+			return cmp.Or(d.reportBy(ctx, j.attempt, fsm.EventSourceFailed, interrupt), ErrOvertaken)
+		}
 	}
 	return Stalled(link.TaskInternalError, ErrLogMissing)
 }

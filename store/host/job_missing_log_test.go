@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -191,11 +194,7 @@ func TestALogThatLeavesARunningCopierEndsNoMirroring(t *testing.T) {
 		bubbleRun(t, name, func(t *testing.T) {
 			east, west := newMirrored(t, nil)
 			before(east, west)
-			var volume fakeplane.Topic
-			west.must(west.edit("t", func(t *fakeplane.Topic) {
-				volume = *t
-				t.Delete()
-			})())
+			mount := west.unmount()
 
 			time.Sleep(90 * time.Second)
 			west.wantReason("t", logIsMissing)
@@ -203,7 +202,7 @@ func TestALogThatLeavesARunningCopierEndsNoMirroring(t *testing.T) {
 				t.Fatalf("a producer gets %v, and the health is %v", err, west.health())
 			}
 
-			west.must(west.edit("t", func(t *fakeplane.Topic) { *t = volume })())
+			mount()
 			east.produce("t", 0, "c")
 			time.Sleep(time.Minute)
 			west.wantValues("t", east.logs.Values("t", 0)...)
@@ -240,4 +239,214 @@ func TestAnIdleTopicWhoseLogCannotBeDescribedIsAnAlarm(t *testing.T) {
 			west.must(west.health())
 		})
 	}
+}
+
+// failMethod lets a method of the log fail until the hook is replaced.
+func (s *copying) failMethod(name string) {
+	s.setHook(func(_ context.Context, method, _ string) error {
+		if method == name {
+			return errBadDisk
+		}
+		return nil
+	})
+}
+
+// cutOff restarts the server, which then fails to dial the other cluster.
+func (s *copying) cutOff() {
+	s.stop()
+	s.onDial = func(context.Context, store.Peer) (store.Peer, error) { return nil, store.ErrPeerUnreachable }
+	s.start()
+}
+
+// beginTruncation leaves east in PENDING_RESTORE, with the record b still to be cut.
+func beginTruncation(east, west *copying) {
+	west.complete(link.Failover)
+	east.produce("t", 0, "b")
+	west.produce("t", 0, "w")
+	east.failMethod("Cut")
+	east.complete(link.TruncateAndRestore)
+	east.awaitStatus("t", link.MirrorPendingRestore, 0)
+}
+
+func TestAFailoverEndsATopicWithoutALogInEachStatus(t *testing.T) {
+	// Each takes a log away, and returns its server.
+	for name, prepare := range map[string]func(east, west *copying) *copying{
+		"PAUSED": func(_, west *copying) *copying {
+			west.complete(link.Pause)
+			west.unmount()
+			return west
+		},
+		"LINK_PAUSED": func(_, west *copying) *copying {
+			west.alterLink("cluster.link.paused", "true")
+			west.unmount()
+			return west
+		},
+		"SOURCE_UNAVAILABLE": func(_, west *copying) *copying {
+			west.cutOff()
+			west.awaitStatus("t", link.MirrorSourceUnavailable, 10*time.Minute)
+			west.unmount()
+			return west
+		},
+		"FAILED": func(east, west *copying) *copying {
+			east.must(east.Delete(east.t.Context(), "t", east.edit("t", (*fakeplane.Topic).Delete)))
+			west.awaitStatus("t", link.MirrorFailed, 10*time.Minute)
+			west.unmount()
+			return west
+		},
+		"PENDING_STOPPED": func(_, west *copying) *copying {
+			west.unmount()
+			west.alter(link.Promote, "t")
+			return west
+		},
+		"PENDING_SYNCHRONIZE, after a pause": func(_, west *copying) *copying {
+			west.unmount()
+			west.complete(link.ReverseAndStart)
+			west.awaitStatus("t", link.MirrorPendingSynchronize, 0)
+			west.complete(link.Pause)
+			return west
+		},
+		"PENDING_SETUP_FOR_RESTORE, before the fence": func(east, west *copying) *copying {
+			west.complete(link.Failover)
+			east.stop()
+			east.alter(link.TruncateAndRestore, "t")
+			east.unmount()
+			east.runAgain()
+			return east
+		},
+		"PENDING_SETUP_FOR_RESTORE, after the fence": func(east, west *copying) *copying {
+			west.complete(link.Failover)
+			east.failMethod("GroupActive")
+			east.complete(link.TruncateAndRestore)
+			east.unmount()
+			east.setHook(nil)
+			return east
+		},
+		"PENDING_RESTORE": func(east, west *copying) *copying {
+			beginTruncation(east, west)
+			east.unmount()
+			return east
+		},
+		"PENDING_RESTORE, at a start without the other cluster": func(east, west *copying) *copying {
+			beginTruncation(east, west)
+			east.unmount()
+			east.cutOff()
+			return east
+		},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			s := prepare(newMirrored(t, nil))
+			time.Sleep(90 * time.Second)
+			if s.health() == nil {
+				t.Error("the health check passes")
+			}
+			if err := s.tryProduce("t", 0, "x"); !errors.Is(err, host.ErrReadOnly) {
+				t.Errorf("before the failover, a producer gets %v", err)
+			}
+
+			s.complete(link.Failover)
+			s.produce("t", 0, "y")
+			time.Sleep(time.Minute)
+			s.wantValues("t", "y")
+			if s.missesLog() {
+				t.Errorf("after the failover, the health is %v", s.health())
+			}
+		})
+	}
+}
+
+func TestAReversalWhoseSourceHasNoLogLeavesAWayToAWritableTopic(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		east.failMethod("SaveState")
+		west.complete(link.ReverseAndStart)
+		east.awaitStatus("t", link.MirrorPendingMirror, 0)
+		east.unmount()
+		east.setHook(nil)
+		time.Sleep(90 * time.Second)
+
+		west.complete(link.Pause)
+		west.complete(link.Failover)
+		west.produce("t", 0, "b")
+		west.wantValues("t", "a", "b")
+		east.produce("t", 0, "c")
+	})
+}
+
+func TestARestoreWhoseLogComesBack(t *testing.T) {
+	away := func(t *testing.T, length time.Duration) (east *copying) {
+		east, west := newMirrored(t, nil)
+		beginTruncation(east, west)
+		mount := east.unmount()
+		east.await("the log is missed", 10*time.Second, east.missesLog)
+		time.Sleep(length)
+		east.setHook(nil)
+		mount()
+		time.Sleep(time.Minute)
+		return east
+	}
+
+	bubbleRun(t, "goes on after seconds", func(t *testing.T) {
+		east := away(t, 3*time.Second)
+		east.wantValues("t", "a", "w")
+		east.must(east.health())
+	})
+	bubbleRun(t, "can be repeated after a minute", func(t *testing.T) {
+		east := away(t, time.Minute)
+		east.wantValues("t", "a", "b")
+		east.complete(link.TruncateAndRestore)
+		east.wantValues("t", "a", "w")
+		east.must(east.health())
+	})
+	bubbleRun(t, "can be withdrawn after a minute", func(t *testing.T) {
+		east := away(t, time.Minute)
+		east.complete(link.Failover)
+		east.produce("t", 0, "c")
+		east.wantValues("t", "a", "b", "c")
+		if _, err := east.other.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); !errors.Is(err, fsm.ErrRejected) {
+			t.Errorf("a restore from the withdrawn topic has the error %v", err)
+		}
+	})
+}
+
+func TestARestoreThatIsRepeatedAfterAMissingLogLogsItsCut(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newLogging(t)
+		beginTruncation(east.copying, west.copying)
+		mount := east.unmount()
+		east.awaitStatus("t", link.MirrorFailed, time.Minute)
+		east.setHook(nil)
+		mount()
+		east.take()
+
+		east.complete(link.TruncateAndRestore)
+		if lines := fmt.Sprint(east.take()); !strings.Contains(lines, "a topic is cut for its restore") {
+			t.Errorf("the log has only %s", lines)
+		}
+	})
+}
+
+func TestAFailoverEndsARestoreWithoutALogOnAnOwnDataPlane(t *testing.T) {
+	forEachMissingLogRule(t, "in PENDING_RESTORE", func(t *testing.T, east, west *logServer) {
+		west.alter(link.Failover)
+		east.produce(0, "d=1")
+		guard := east.Guard
+		var isUnmounted atomic.Bool
+		east.must(east.stop())
+		east.Guard = func(ctx context.Context, c *fakeplane.Change) error {
+			if c.Job.Duty.Kind == fsm.Truncate && !isUnmounted.Swap(true) {
+				c.Topic.Delete()
+			}
+			return guard(ctx, c)
+		}
+		east.run()
+		settle()
+		east.alter(link.TruncateAndRestore)
+		east.wantShown(link.MirrorFailed, "The restore was interrupted")
+
+		east.with(func() { east.id = "of-the-next-log" })
+		east.alter(link.Failover)
+		east.must(new(host.Gate).AdmitProducer(t.Context(), east.cluster, "t"))
+		east.must(east.monitor.Status().Err())
+		west.wantNoRestore("") // it would cut all records
+	})
 }
