@@ -20,7 +20,8 @@ import (
 //
 // A log of single records needs no further method. Implement [BatchLog] if you store record batches, [TransactionLog]
 // for transactions, [SettlingLog] for replicas or transactions that end after a write, and [TimedLog] for timestamps. A
-// log that syncs its changes to a disk should be a [MultiPartitionLog] and a [LargeAppendLog].
+// log that syncs its changes to a disk should be a [MultiPartitionLog] and a [LargeAppendLog]. A log that outlasts its
+// process should be a [ListingLog], so that the health check notices a lost store.
 //
 // # Concurrent calls
 //
@@ -203,4 +204,14 @@ type TimedLog interface {
 	// OffsetsAt returns for each partition the offset of the first record whose timestamp is not before t, or the end if
 	// there is none.
 	OffsetsAt(ctx context.Context, topic string, t time.Time) ([]int64, error)
+}
+
+// ListingLog is a [Log] that lists its topics. If the store has never had a link, [Host.Run] then describes each topic
+// once after its start, and [Status.Err] fails if a link has copied one: that store has probably replaced a lost one.
+// With another log, it fails only once such a topic is used.
+type ListingLog interface {
+	Log
+
+	// Topics returns the names of all topics, in any order. The caller owns the slice.
+	Topics(ctx context.Context) ([]string, error)
 }

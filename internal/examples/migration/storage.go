@@ -24,6 +24,7 @@ type storage struct {
 var (
 	_ host.BatchLog       = (*storage)(nil)
 	_ host.LargeAppendLog = (*storage)(nil)
+	_ host.ListingLog     = (*storage)(nil)
 	_ host.TransactionLog = (*storage)(nil)
 )
 
@@ -87,6 +88,8 @@ func (s *storage) delete(name string) error {
 }
 
 // The other methods implement [host.Log].
+
+func (s *storage) Topics(context.Context) ([]string, error) { return s.names(), nil }
 
 func (s *storage) Describe(_ context.Context, name string) (info store.TopicInfo, _ error) {
 	s.with(name, func(t *topic) {

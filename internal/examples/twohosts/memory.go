@@ -22,8 +22,6 @@ type memoryStorage struct {
 // IsActive reports true, because no other process can reach this storage.
 func (*memoryStorage) IsActive() bool { return true }
 
-func (m *memoryStorage) Topics(context.Context) ([]string, error) { return m.Names(), nil }
-
 func (m *memoryStorage) DeleteTopic(_ context.Context, topic string) error {
 	m.Delete(topic)
 	return nil

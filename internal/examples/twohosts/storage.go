@@ -11,12 +11,12 @@ import (
 // topic or partition matches memlog.ErrNotFound.
 type storage interface {
 	host.LargeAppendLog
+	host.ListingLog
 	host.TimedLog
 
 	// IsActive reports whether clients and other clusters should use this process.
 	IsActive() bool
 
-	Topics(ctx context.Context) ([]string, error)
 	DeleteTopic(ctx context.Context, topic string) error
 	// Produce appends a record at the end. Calls for one partition can run at the same time.
 	Produce(ctx context.Context, topic string, partition int, key, value []byte) error

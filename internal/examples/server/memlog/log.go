@@ -24,6 +24,7 @@ type Log struct {
 
 var (
 	_ host.LargeAppendLog = (*Log)(nil)
+	_ host.ListingLog     = (*Log)(nil)
 	_ host.TimedLog       = (*Log)(nil)
 )
 
@@ -85,6 +86,9 @@ func (l *Log) Names() []string {
 	defer l.mu.Unlock()
 	return slices.Sorted(maps.Keys(l.topics))
 }
+
+// Topics lets the host find copied logs, and raise an alarm, if the server starts with an empty store.
+func (l *Log) Topics(context.Context) ([]string, error) { return l.Names(), nil }
 
 // Values returns the values in a partition, for a consumer.
 func (l *Log) Values(name string, partition int) (values []string, _ error) {

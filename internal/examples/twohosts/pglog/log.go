@@ -30,6 +30,7 @@ type Log struct {
 
 var (
 	_ host.LargeAppendLog = (*Log)(nil)
+	_ host.ListingLog     = (*Log)(nil)
 	_ host.TimedLog       = (*Log)(nil)
 )
 
