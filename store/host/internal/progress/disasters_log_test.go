@@ -23,6 +23,8 @@ type crashingLog struct {
 	server        *chainServer
 	events        *eventCounts
 	failsSearches atomic.Bool
+	// uncutFrom is nil, or lets no truncation end: the partitions from that one on can't be cut.
+	uncutFrom atomic.Pointer[int]
 
 	mu sync.Mutex
 	// countdown is the number of the save or cut at which the server crashes, or 0. isDone makes that call take effect.
@@ -36,7 +38,7 @@ func newCrashingLog(s *chainServer, events *eventCounts) *crashingLog {
 		switch {
 		case l.hasCrashed():
 			return errKilled
-		case method == "OffsetsAt" && l.failsSearches.Load():
+		case method == "OffsetsAt" && l.failsSearches.Load(), method == "LowerOffsets" && l.uncutFrom.Load() != nil:
 			return errInjected
 		}
 		return nil
@@ -93,6 +95,9 @@ func (l *crashingLog) SaveState(ctx context.Context, topic string, state []byte)
 }
 
 func (l *crashingLog) Cut(ctx context.Context, topic string, partition int, end int64) error {
+	if from := l.uncutFrom.Load(); from != nil && partition >= *from {
+		return errInjected
+	}
 	return l.change(func() error { return l.Stored.Cut(ctx, topic, partition, end) })
 }
 
@@ -102,4 +107,10 @@ func (l *crashingLog) Describe(ctx context.Context, topic string) (store.TopicIn
 		info.Retention = &store.Retention{Millis: int64(disasterRetention / time.Millisecond), Bytes: -1}
 	}
 	return info, err
+}
+
+func (l *crashingLog) Topics(context.Context) ([]string, error) {
+	l.server.logs.Lock()
+	defer l.server.logs.Unlock()
+	return l.server.logs.Names(), nil
 }

@@ -19,14 +19,19 @@ import (
 )
 
 const (
-	writtenLogIsKept    = "an old backup meets records that only one cluster has"
-	writtenLogIsShared  = "an old backup meets records that both clusters have"
-	emptyStoreIsMended  = "the right store comes back"
-	emptyStoreIsOpened  = "a link opens the topics of an empty store"
-	missingLogReturns   = "a missing log comes back"
-	missingLogIsGivenUp = "a missing log is given up"
-	searchIsMended      = "a search works again"
-	searchIsGivenUp     = "a restore that waits for a search is withdrawn"
+	writtenLogIsKept      = "an old backup meets records that only one cluster has"
+	writtenLogIsShared    = "an old backup meets records that both clusters have"
+	emptyStoreIsMended    = "the right store comes back"
+	emptyStoreIsOpened    = "a link opens the topics of an empty store"
+	missingLogReturns     = "a missing log comes back"
+	missingLogIsGivenUp   = "a missing log is given up"
+	pausedTopicLosesLog   = "a paused topic loses its log"
+	pausedLinkLosesLog    = "a topic of a paused link loses its log"
+	returnedLogIsRestored = "a restore is repeated when its log is back"
+	returnedLogIsKept     = "a restore is withdrawn when its log is back"
+	restoreEndsWithoutLog = "a restore is withdrawn without its log"
+	searchIsMended        = "a search works again"
+	searchIsGivenUp       = "a restore that waits for a search is withdrawn"
 )
 
 // TestDisasters changes the roles of a topic a few times, and then lets a disaster happen, while processes crash around the
@@ -40,8 +45,9 @@ func TestDisasters(t *testing.T) {
 	}{
 		{"old backup", (*disaster).loadOldBackup, []string{writtenLogIsKept, writtenLogIsShared}},
 		{"empty store", (*disaster).loseStore, []string{emptyStoreIsMended, emptyStoreIsOpened}},
-		{"missing log", (*disaster).loseLog, []string{missingLogReturns, missingLogIsGivenUp}},
+		{"missing log", (*disaster).loseLog, []string{missingLogReturns, missingLogIsGivenUp, pausedTopicLosesLog, pausedLinkLosesLog}},
 		{"failing search", (*disaster).failSearch, []string{searchIsMended, searchIsGivenUp}},
+		{"missing log in a restore", (*disaster).loseLogInRestore, []string{returnedLogIsRestored, returnedLogIsKept, restoreEndsWithoutLog}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			playHistories(t, 2, func(t *testing.T, seed uint64, events *eventCounts) {
@@ -343,10 +349,15 @@ func (d *disaster) loseStore() {
 	d.note(nil, "%s starts with an empty store", s.id)
 	d.restart(s, func() { s.backend = faultkv.New(memstore.New(nil)) })
 	d.pass(time.Second + d.dice.duration(60))
-	d.mustReject(s)
+	if d.dice.oneIn(2) {
+		d.mustReject(s)
+	} else { // the alarm needs neither a client nor the other cluster
+		d.pass(2 * time.Second)
+	}
 	if err := s.health(); err == nil || !strings.Contains(err.Error(), "never had a link") {
 		d.must(fmt.Errorf("the health of %s is %v", s.id, err))
 	}
+	d.mustReject(s)
 
 	records := d.recordsOnlyOn(s, nil)
 	d.mayCrash(s)
@@ -370,9 +381,8 @@ func (d *disaster) loseStore() {
 	d.await("the alarm ends", func() bool { return s.health() == nil })
 }
 
-// loseLog takes the volume of a mirror topic away, perhaps before a promotion.
-func (d *disaster) loseLog() {
-	s := d.mirror
+// unmount takes a volume away, under the running server or before a start. It returns the function that brings it back.
+func (d *disaster) unmount(s *chainServer) (mount func()) {
 	var volume fakeplane.Topic
 	unmount := func() {
 		d.must(s.edit(disasterTopic, func(t *fakeplane.Topic) {
@@ -388,17 +398,52 @@ func (d *disaster) loseLog() {
 		d.note(nil, "%s loses its log", s.id)
 		unmount()
 	}
+	return func() { d.must(s.edit(disasterTopic, func(t *fakeplane.Topic) { *t = volume })()) }
+}
 
-	d.produce(d.source, 1)
-	promotes := d.dice.oneIn(3)
-	if promotes {
-		d.request(s, link.Promote)
-	}
-	d.pass(time.Minute)
+// mustMissLog checks that a topic without a log is read-only and an alarm, and gets no new log.
+func (d *disaster) mustMissLog(s *chainServer) {
 	d.mustReject(s)
 	if err := s.health(); !errors.Is(err, host.ErrLogMissing) || len(d.partitionsOf(s)) > 0 {
 		d.must(fmt.Errorf("the health of %s is %v, and its log has %d partitions", s.id, err, len(d.partitionsOf(s))))
 	}
+}
+
+// mayPause pauses some mirror topics or their links. The result resumes them, or is nil.
+func (d *disaster) mayPause(s *chainServer) (resume func()) {
+	pauseLink := func(value string) {
+		d.note(nil, "the link of %s is paused: %s", s.id, value)
+		_, err := s.cluster().AlterLinkConfigs(d.ctx, pairLink, link.NewAlterConfigsRequest(link.SetConfig("cluster.link.paused", value)), nil)
+		d.must(err)
+	}
+
+	switch d.dice.IntN(4) {
+	case 0:
+		d.events.count(pausedTopicLosesLog)
+		d.request(s, link.Pause)
+		return func() { d.request(s, link.Resume) }
+	case 1:
+		d.events.count(pausedLinkLosesLog)
+		pauseLink("true")
+		return func() { pauseLink("false") }
+	}
+	return nil
+}
+
+// loseLog takes the volume of a mirror topic away, perhaps during a pause or before a promotion.
+func (d *disaster) loseLog() {
+	s := d.mirror
+	d.disks[s].planCrash(0, false)
+	resume := d.mayPause(s)
+	mount := d.unmount(s)
+
+	d.produce(d.source, 1)
+	promotes := resume == nil && d.dice.oneIn(2)
+	if promotes {
+		d.request(s, link.Promote)
+	}
+	d.pass(time.Minute)
+	d.mustMissLog(s)
 
 	d.mayCrash(s)
 	switch d.dice.IntN(4) {
@@ -409,7 +454,11 @@ func (d *disaster) loseLog() {
 		d.events.count(missingLogIsGivenUp)
 	default:
 		d.events.count(missingLogReturns)
-		d.must(s.edit(disasterTopic, func(t *fakeplane.Topic) { *t = volume })())
+		mount()
+		if resume != nil {
+			d.await("the alarm ends during the pause", func() bool { return s.health() == nil })
+			resume()
+		}
 		d.await("the log catches up", func() bool { return len(d.recordsOnlyOn(d.source, s)) == 0 })
 		if promotes {
 			d.awaitStatus(s, link.MirrorStopped)
@@ -417,6 +466,53 @@ func (d *disaster) loseLog() {
 	}
 	d.failOver(s)
 	d.await("the alarm ends", func() bool { return s.health() == nil })
+}
+
+// loseLogInRestore takes the volume away in PENDING_RESTORE, when none, some or all of the partitions are cut.
+func (d *disaster) loseLogInRestore() {
+	s, other := d.source, d.mirror
+	shared := d.recordsOnlyOn(s, nil)
+	d.request(other, link.Failover)
+	d.awaitStatus(other, link.MirrorStopped)
+	d.produce(other, d.dice.IntN(4))
+	d.produce(s, d.partitions*d.dice.IntN(3))
+	theirs := d.recordsOnlyOn(other, nil)
+
+	for _, server := range d.servers() { // a restart would interrupt the restore by itself
+		d.disks[server].planCrash(0, false)
+	}
+	d.disks[s].uncutFrom.Store(new(d.dice.IntN(d.partitions + 1)))
+	d.request(s, link.TruncateAndRestore)
+	d.awaitStatus(s, link.MirrorPendingRestore)
+	d.pass(time.Second + d.dice.duration(20))
+
+	left := d.recordsOnlyOn(s, nil)
+	mount := d.unmount(s)
+	d.disks[s].uncutFrom.Store(nil)
+	d.pass(time.Minute)
+	d.mustMissLog(s)
+
+	d.mayCrash(s)
+	switch d.dice.IntN(3) {
+	case 0:
+		d.events.count(returnedLogIsRestored)
+		mount()
+		d.awaitRestore()
+		d.awaitCopy()
+		d.failOver(s)
+		d.mustKeep(s, theirs)
+	case 1:
+		d.events.count(returnedLogIsKept)
+		mount()
+		d.failOver(s)
+		d.mustKeep(s, left)
+		d.mustKeep(s, shared)
+	default:
+		d.events.count(restoreEndsWithoutLog)
+		d.failOver(s)
+	}
+	d.await("the alarm ends", func() bool { return s.health() == nil })
+	d.mustKeep(other, theirs)
 }
 
 // failSearch restores a topic that has removed expired records, while the other cluster can't say which records those are.

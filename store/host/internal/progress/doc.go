@@ -11,9 +11,9 @@
 //     something.
 //   - TestRepairs, 300: a cluster starts without its logs, or Copier.Repair cuts mirror topics at any moment until their
 //     last Drain returns. After a promotion or a reversal, the topic has every acknowledged record.
-//   - TestDisasters, 1500 of each kind: an old backup of the store, an empty store, a missing log, or a failing search,
-//     with crashes around the saves of the Copier's state. No record is lost, no mirror topic accepts a producer, and an
-//     operator gets a writable topic.
+//   - TestDisasters, 1500 of each kind: an old backup of the store, an empty store, a failing search, or a log that
+//     goes missing, also in a pause or a restore, with crashes around the saves of the Copier's state. No record is lost,
+//     no mirror topic accepts a producer, and an operator gets a writable topic.
 //   - TestHangs, 200: calls hang on both clusters, for minutes or for ever. The health check names exactly the affected
 //     topics within a minute, and the other topics stay within 15 s of their sources.
 //   - TestLateCalls, 200: calls ignore their context, and finish after a verb was requested or Run was canceled. None
