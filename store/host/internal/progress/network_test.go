@@ -2,7 +2,6 @@ package progress
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -82,9 +81,6 @@ func callPeer[T any](ctx context.Context, c connection, call func(context.Contex
 	}
 
 	answer, err := call(ctx)
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		p.peerTimedOut.Store(new(time.Now()))
-	}
 	switch fate {
 	case answerIsLost:
 		return none, store.ErrPeerUnreachable
