@@ -35,6 +35,7 @@ type Attempt struct {
 
 	hasWaker  atomic.Bool
 	works     atomic.Bool // an endless attempt has shown that it succeeds, so earlier failures are over
+	hasFailed atomic.Bool // Do has returned an error, and the attempt only lasts to explain it
 	explained bool        // the reason of its failure is stored, if there is one to store
 }
 
@@ -129,6 +130,7 @@ func (a *Attempt) run(ctx context.Context, standIn *Attempt) {
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
+		a.hasFailed.Store(true)
 		a.ShowFailure(ctx, err)
 	case next != NextLane && next != UntilAdmitted:
 		a.logRecovery()

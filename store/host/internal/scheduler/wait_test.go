@@ -51,3 +51,23 @@ func TestAWaitOfAnEndlessTaskLastsUntilASuccessorEndsIt(t *testing.T) {
 		})
 	}
 }
+
+// slowlyExplained is an endless action that fails at once, and then waits for a store that does not answer.
+type slowlyExplained struct{ endless }
+
+func (slowlyExplained) Do(context.Context, *scheduler.Attempt) (scheduler.Pause, error) {
+	return 0, classError(scheduler.HasReason)
+}
+
+func (slowlyExplained) Explain(ctx context.Context, _ *scheduler.Attempt, _ error, _ int) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func TestAFailureLastsWhileItsReasonIsBeingStored(t *testing.T) {
+	withScheduler(t, func(t *testing.T, s *scheduler.Scheduler) {
+		s.Replace(scheduler.Subject{Name: "t"}, &scheduler.Task{Action: slowlyExplained{}})
+		pass(time.Minute)
+		expect(t, "failures", len(s.Status().Failures), 1)
+	})
+}
