@@ -218,7 +218,11 @@ func (s chainSource) Describe(ctx context.Context, request host.DescribeRequest)
 	}
 	time.Sleep(s.roundTrip / 2)
 	defer time.Sleep(s.roundTrip / 2)
-	answer, err := s.process.Load().Source().Describe(ctx, request)
+	p := s.process.Load()
+	answer, err := p.Source().Describe(ctx, request)
+	if p != s.process.Load() {
+		return host.DescribeAnswer{}, store.ErrPeerUnreachable
+	}
 
 	s.logs.Lock()
 	defer s.logs.Unlock()
@@ -247,7 +251,11 @@ func (s chainSource) Read(ctx context.Context, request host.ReadRequest) (host.R
 	}
 	time.Sleep(s.roundTrip / 2)
 	defer time.Sleep(s.roundTrip / 2)
-	answer, err := s.process.Load().Source().Read(ctx, request)
+	p := s.process.Load()
+	answer, err := p.Source().Read(ctx, request)
+	if p != s.process.Load() { // its connections end with a process, and it knows nothing of its successor's epochs
+		return host.ReadAnswer{}, store.ErrPeerUnreachable
+	}
 	return answer, errors.Join(err, s.fault())
 }
 

@@ -223,7 +223,9 @@ func (t *truth) apply(e *store.WatchEvent) {
 	case e.NewMirror != nil:
 		t.mirrors[e.Topic] = &trueMirror{Mirror: e.NewMirror, since: now}
 	case e.Kind == store.KindMirror:
-		delete(t.mirrors, e.Topic)
+		if m := t.mirrors[e.Topic]; m != nil && m.LinkID == e.LinkID {
+			delete(t.mirrors, e.Topic)
+		}
 	case e.NewLink == nil:
 		maps.DeleteFunc(t.mirrors, func(_ string, m *trueMirror) bool { return m.Link == e.Link })
 		if l := t.links[e.Link]; l != nil && l.isDown() {
