@@ -21,12 +21,14 @@ func TestWhichGroupsHaveMoved(t *testing.T) {
 	for name, c := range map[string]struct {
 		source, here           []int64
 		isIncomplete, hasMoved bool
+		lacksLog               bool
 	}{
 		"ahead":                        {source: []int64{3, 3}, here: []int64{8, 3}, hasMoved: true},
 		"ahead in one partition only":  {source: []int64{3, 3}, here: []int64{1, 10}, hasMoved: true},
 		"equal":                        {source: []int64{3, 3}, here: []int64{3, 3}},
 		"deleted here":                 {source: []int64{3, 3}},
 		"not read here":                {source: []int64{3, 3}, isIncomplete: true, hasMoved: true},
+		"the log is away":              {source: []int64{3, 3}, lacksLog: true, hasMoved: true},
 		"beyond the log":               {source: []int64{3, 3}, here: []int64{11, 3}},
 		"a commit on the source":       {source: []int64{3, 4}, here: []int64{8, 8}},
 		"a rewind on the source":       {source: []int64{0, 3}, here: []int64{8, 8}},
@@ -45,6 +47,9 @@ func TestWhichGroupsHaveMoved(t *testing.T) {
 
 			isActive = false
 			here.Commits, here.IsIncomplete = commits("east.g", c.here), c.isIncomplete
+			if c.lacksLog {
+				here.Ends = nil
+			}
 			for range 2 {
 				if got := rules.WithoutMoved(&h, commits("g", c.source), here); (len(got) == 0) != c.hasMoved {
 					t.Errorf("the commits to copy are %v, but the group has moved: %t", got, c.hasMoved)
