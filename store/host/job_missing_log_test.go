@@ -372,6 +372,25 @@ func TestAReversalWhoseSourceHasNoLogLeavesAWayToAWritableTopic(t *testing.T) {
 	})
 }
 
+func TestAFencedRestoreNamesItsMissingLogAndGoesOnWhenThatIsBack(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.complete(link.Failover)
+		west.produce("t", 0, "w")
+		east.failMethod("GroupActive")
+		east.complete(link.TruncateAndRestore)
+		mount := east.unmount()
+		east.setHook(nil)
+		time.Sleep(10 * time.Minute)
+		east.wantReason("t", "log is missing")
+
+		mount()
+		time.Sleep(time.Minute)
+		east.wantValues("t", "a", "w")
+		east.must(east.health())
+	})
+}
+
 func TestARestoreWhoseLogComesBack(t *testing.T) {
 	away := func(t *testing.T, length time.Duration) (east *copying) {
 		east, west := newMirrored(t, nil)
