@@ -131,7 +131,8 @@ func (s *site) callServer(call func(*process) error) (err error) {
 		if err = call(p); err == nil || errors.Is(err, host.ErrReadOnly) {
 			return err
 		}
-		if !s.faulted.Load() && s.ctx.Err() == nil {
+		isLate := errors.Is(err, store.ErrNotYet) && s.RoundTrip >= time.Second // a mirror topic's creation outlasts its patience
+		if !s.faulted.Load() && !isLate && s.ctx.Err() == nil {
 			s.fail("there was no fault, but a client of %s gets: %w", s.id, err)
 		}
 		if err := sleep.For(s.ctx, time.Second); err != nil {
