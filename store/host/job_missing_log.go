@@ -99,3 +99,16 @@ func (j *Job) checkOnlyHost(ctx context.Context) error {
 	}
 	return err
 }
+
+// checkRestoreHasLog returns [ErrLogMissing] if the duty looks for the cuts of a fenced topic that has no log. The store would
+// find that the other cluster has not mirrored this topic, and blame that cluster.
+func (d *duty) checkRestoreHasLog(ctx context.Context) error {
+	if d.Kind != fsm.FindTruncationOffsets || d.mirror.State.Unfenced || d.mirror.TopicID == "" {
+		return nil
+	}
+	local, err := d.localTopic(ctx)
+	if err == nil && !local.Exists {
+		return ErrLogMissing
+	}
+	return err
+}
