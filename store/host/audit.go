@@ -144,7 +144,7 @@ func (u *audit) checkNextSample(ctx context.Context, a *scheduler.Attempt) error
 }
 
 func (u *audit) readPage(ctx context.Context, a *scheduler.Attempt, status link.MirrorStatus, after string) (store.MirrorPage, error) {
-	page, err := scheduler.Result(ctx, a, u.opts.Timeout, func(ctx context.Context) (store.MirrorPage, error) {
+	page, err := scheduler.Result(ctx, a, u.opts.storeTimeout(), func(ctx context.Context) (store.MirrorPage, error) {
 		query := store.MirrorQuery{Link: u.link.Name, Status: status, After: after, Limit: auditRounds * u.width()}
 		return u.seam.ReadMirrors(ctx, query)
 	})
