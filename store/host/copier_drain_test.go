@@ -109,3 +109,34 @@ func TestPromotionOfAnUncompactedTopicEndsBesideATransactionalProducer(t *testin
 		west.awaitStatus("t", link.MirrorStopped, 10*time.Second)
 	})
 }
+
+// A Drain that waits for its turn alternates with a Fetch, and each read outlasts both.
+func TestVerbsOfManyTopicsEndWithSlowReads(t *testing.T) {
+	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart} {
+		bubbleRun(t, string(verb), func(t *testing.T) {
+			east, west := newCopying(t, func(_, west *copying) {
+				west.runOptions = &host.Options{Concurrency: 1}
+				west.line.onRead = func(ctx context.Context, _ host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
+					answer, err := next()
+					if err != nil || len(answer.Chunks) == 0 {
+						return answer, err
+					}
+					return answer, wait(ctx, 12*time.Second)
+				}
+			})
+			topics := []string{"a", "b", "c"}
+			for _, topic := range topics {
+				east.produce(topic, 0, "1", "2")
+			}
+			west.createMirrors(topics...)
+			time.Sleep(time.Second)
+			for _, topic := range topics {
+				west.alter(verb, topic)
+			}
+			for _, topic := range topics {
+				west.awaitStatus(topic, link.MirrorStopped, time.Minute)
+				west.awaitEnd(topic, 0, 2, 0)
+			}
+		})
+	}
+}

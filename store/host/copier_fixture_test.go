@@ -40,6 +40,8 @@ type copying struct {
 	wrapsCopier bool
 	// options is nil, or changes the options of the cluster.
 	options func(*store.Options)
+	// runOptions is nil, or has the options of Run.
+	runOptions *host.Options
 	// onDial is nil, or replaces the result of Dial.
 	onDial func(context.Context, store.Peer) (store.Peer, error)
 	// hook is nil, or is called before each call of the log.
@@ -132,7 +134,7 @@ func (s *copying) start() {
 // runAgain calls Run of the present process, which the other cluster may be calling meanwhile.
 func (s *copying) runAgain() {
 	h := s.host
-	stop := runInBackground(s.t, func(ctx context.Context) error { return h.Run(ctx, nil) })
+	stop := runInBackground(s.t, func(ctx context.Context) error { return h.Run(ctx, s.runOptions) })
 	s.stop = func() { stop() }
 }
 
