@@ -671,3 +671,31 @@ func TestAForcedDeletionLeavesNoOffsetBeyondTheFirstNewRecord(t *testing.T) {
 		})
 	})
 }
+
+// Each topic keeps its slot for a minute. Afterwards its source is still read-only, so it must not wait for another.
+func TestReversalsBesideOpenTransactionsDoNotWaitForEachOther(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		east, west := newCopying(t, func(_, west *copying) { west.runOptions = &host.Options{Concurrency: 1} })
+		setOpenFrom := func(topic string, offset int64) {
+			east.must(east.edit(topic, func(t *fakeplane.Topic) { t.Partitions[0].OpenFrom = offset })())
+		}
+		topics := strings.Fields("a b c d e f")
+		for _, topic := range topics {
+			east.produce(topic, 0, "1", "2")
+			setOpenFrom(topic, 1)
+		}
+		west.createMirrors(topics...)
+		time.Sleep(time.Minute)
+		for _, topic := range topics {
+			west.alter(link.ReverseAndStart, topic)
+			time.Sleep(time.Second)
+		}
+
+		time.Sleep(90 * time.Second)
+		if m := west.mirror("a"); m.State.Transition == "" {
+			t.Errorf("a is %s without a reason, so its reversal can't be given up", m.Status)
+		}
+		setOpenFrom("a", 0)
+		west.awaitStatus("a", link.MirrorStopped, 15*time.Second)
+	})
+}

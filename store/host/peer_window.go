@@ -31,7 +31,12 @@ type window struct {
 	// earned counts the requests for a fence that were answered quickly since the window was last empty. Each adds a
 	// slot to the total of all links, up to the limit in [window.hasRoom].
 	earned int
+	// fencing has the topics whose source has begun its fence without confirming it. They go on asking without a slot,
+	// because producers are kept out already.
+	fencing map[linkTopic]bool
 }
+
+type linkTopic struct{ link, topic string }
 
 type linkWindow struct {
 	topics  map[string]*claim
@@ -87,6 +92,9 @@ func (w *window) enter(ctx context.Context, d *store.Duty, wake func()) bool {
 	if ctx.Err() != nil { // the duty was replaced or has ended
 		return false
 	}
+	if w.fencing[linkTopic{d.Link, d.Topic}] {
+		return true
+	}
 
 	l := w.open(d.Link)
 	p := l.topics[d.Topic]
@@ -113,6 +121,9 @@ func (w *window) update(work *seam.Work) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
+	if !asks {
+		delete(w.fencing, linkTopic{name, topic})
+	}
 	switch p := w.find(name, topic); {
 	case condition.IsFenced(state) && state.Transition == "" && !work.Stop:
 		w.occupy(name, topic)
@@ -135,6 +146,9 @@ func (w *window) noteSetback(d *duty, err error) {
 	if p == nil || p.queued != nil {
 		return
 	}
+	if d.Kind == fsm.AskPeerToReverse && errors.Is(err, hostcall.ErrFencing) {
+		w.fencing[linkTopic{d.Link, d.Topic}] = true
+	}
 
 	fencing := errors.Is(err, hostcall.ErrFencing) || errors.Is(err, hostcall.ErrPeerSilent)
 	unfenced := d.Kind == fsm.AskPeerToReverse && !p.fenced && !fencing
@@ -156,7 +170,7 @@ func (w *window) leave(d *store.Duty) {
 func (w *window) clear() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.links = nil
+	w.links, w.fencing = nil, nil
 	w.taken = 0
 }
 
@@ -164,7 +178,7 @@ func (w *window) clear() {
 
 func (w *window) open(name string) *linkWindow {
 	if w.links == nil {
-		w.links = map[string]*linkWindow{}
+		w.links, w.fencing = map[string]*linkWindow{}, map[linkTopic]bool{}
 	}
 	if len(w.links) == 0 {
 		w.earned = 0
