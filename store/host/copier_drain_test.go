@@ -140,3 +140,17 @@ func TestVerbsOfManyTopicsEndWithSlowReads(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOutrunPromotionKeepsItsReasonDuringSlowReads(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		_, west, _ := promoteBesideCleaner(t, "k=", 1_000_000)
+		west.other.setHook(func(ctx context.Context, method, _ string) error {
+			return wait(ctx, map[string]time.Duration{"Read": 8 * time.Second}[method])
+		})
+		time.Sleep(2 * time.Minute)
+		for i := 0; i < 30 && !t.Failed(); i++ {
+			time.Sleep(time.Second)
+			west.wantReason("t", "stop its producers")
+		}
+	})
+}
