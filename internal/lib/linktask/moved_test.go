@@ -40,13 +40,17 @@ func TestWhichGroupsHaveMoved(t *testing.T) {
 			var h History
 			rules.Note(&h, []string{"g"}, true, time.Unix(1, 0))
 			isActive := true
-			here := Destination{Ends: []int64{10, 10}, Active: func(group string) bool { return isActive && group == "east.g" }}
+			here := Destination{
+				Ends:   []int64{10, 10},
+				Active: func(group string) bool { return isActive && group == "east.g" },
+				Hides:  func(string) bool { return !isActive && c.isIncomplete },
+			}
 			if got := rules.WithoutMoved(&h, commits("g", []int64{3, 3}), here); len(got) != 2 {
 				t.Fatalf("the commits of an active group are %v, want both, so that it is shown as in use", got)
 			}
 
 			isActive = false
-			here.Commits, here.IsIncomplete = commits("east.g", c.here), c.isIncomplete
+			here.Commits = commits("east.g", c.here)
 			if c.lacksLog {
 				here.Ends = nil
 			}

@@ -1,0 +1,138 @@
+package host_test
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/host"
+)
+
+// troubledGroup is a destination on which the group g can be in an open transaction, or can't be read or written.
+type troubledGroup struct {
+	*broker
+	isPending, readFails, commitFails, sourceFails atomic.Bool
+}
+
+func (g *troubledGroup) GroupOffsets(ctx context.Context, remote *store.Link, selects func(string) bool) ([]host.GroupOffset, error) {
+	if remote == nil && g.readFails.Load() || remote != nil && g.sourceFails.Load() {
+		return nil, errBackendDown
+	}
+	list, err := g.broker.GroupOffsets(ctx, remote, selects)
+	for i := range list {
+		if remote == nil && g.isPending.Load() {
+			list[i].Offset, list[i].Pending = -1, true
+		}
+	}
+	return list, err
+}
+
+func (g *troubledGroup) CommitOffsets(ctx context.Context, offsets []host.GroupOffset) error {
+	if g.commitFails.Load() {
+		return errBackendDown
+	}
+	return g.broker.CommitOffsets(ctx, offsets)
+}
+
+// troubles returns the functions that begin or end each trouble, by its name.
+func (g *troubledGroup) troubles() (names []string, set []func(bool)) {
+	const nobody = `{"groupFilters":[{"name":"other","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+	const filters = "consumer.offset.group.filters"
+	everybody := strings.Replace(nobody, "other", "*", 1)
+	return []string{"transaction", "read fails", "commit fails", "source fails", "excluded", "paused"}, []func(bool){
+		g.isPending.Store, g.readFails.Store, g.commitFails.Store, g.sourceFails.Store,
+		func(on bool) { g.alterLink(filters, map[bool]string{true: nobody, false: everybody}[on]) },
+		func(on bool) { g.alterLink("cluster.link.paused", fmt.Sprint(on)) },
+	}
+}
+
+// lastCommit says what a group's offset must be in the end.
+type lastCommit struct {
+	offset int64
+	isHere bool
+	// isSeen is set once the task could read both clusters after the commit. isInDoubt is set if it could not do so between
+	// this commit and the last one on the other cluster.
+	isSeen, isInDoubt bool
+}
+
+func (c lastCommit) followedBy(offset int64, isHere bool) lastCommit {
+	return lastCommit{offset: offset, isHere: isHere, isInDoubt: !c.isSeen && (c.isInDoubt || c.isHere != isHere)}
+}
+
+// In random histories, a group ends with its last commit, on whichever cluster that was.
+func TestAGroupEndsWithItsLastCommit(t *testing.T) {
+	t.Parallel()
+	for seed := range testsize.Of[uint64](100, 2000) {
+		bubbleRun(t, fmt.Sprint(seed), func(t *testing.T) { playCommits(t, rand.New(rand.NewPCG(seed, 0))) })
+	}
+}
+
+func playCommits(t *testing.T, dice *rand.Rand) {
+	const steps, twoRounds = 12, 100 * time.Second
+	east, west := newBrokers(t)
+	west.link(syncAllGroups...)
+	west.mirror("a")
+	east.produce("a", 100)
+	east.commit("g", "a", 50)
+	g, opts := &troubledGroup{broker: west}, west.options()
+	opts.Tasks.Offsets = g
+	west.runWith(west, opts)
+	time.Sleep(twoRounds)
+
+	last, sourceOffsets := lastCommit{offset: 50, isSeen: true}, dice.Perm(50)
+	names, set := g.troubles()
+	troubles := map[int]bool{}
+	for step := range steps {
+		switch i := dice.IntN(len(names)); dice.IntN(7) {
+		case 0:
+			last = last.followedBy(int64(sourceOffsets[step]), false)
+			east.commit("g", "a", last.offset)
+		case 1:
+			last = last.followedBy(int64(60+step), true)
+			west.commit("g", "a", last.offset)
+		case 2:
+			west.setActive("g", i%2 == 0)
+			t.Logf("active: %t", i%2 == 0)
+		case 3, 4:
+			t.Logf("begins: %s", names[i])
+			troubles[i] = true
+			set[i](true)
+		case 5:
+			t.Log("the troubles end")
+			endAll(troubles, set)
+		}
+		if dice.IntN(3) > 0 {
+			time.Sleep(twoRounds)
+			last.isSeen = last.isSeen || len(troubles) == 0
+		}
+		t.Logf("at %s, the last commit is %+v, and the mirror topic has %v", time.Now().Format("04:05"), last, west.committed("g", "a"))
+	}
+
+	verb := []link.Verb{link.Promote, link.Failover}[dice.IntN(2)]
+	endAll(troubles, set)
+	g.sourceFails.Store(verb == link.Failover)
+	west.setActive("g", false)
+	west.alter(verb, "a")
+	time.Sleep(twoRounds)
+	west.wantStatus("a", link.MirrorStopped, "")
+	if isUnread := verb == link.Failover && !last.isHere && !last.isSeen; !last.isInDoubt && !isUnread {
+		t.Log(verb)
+		west.wantOffset("g", "a", last.offset)
+	}
+}
+
+func endAll(troubles map[int]bool, set []func(bool)) {
+	for i := range set {
+		if troubles[i] {
+			set[i](false)
+		}
+	}
+	clear(troubles)
+}
