@@ -13,9 +13,9 @@ import (
 
 func TestWhenAFeedKeepsWhatItHasRead(t *testing.T) {
 	type call struct {
-		source   *SourceTopic
-		wanted   []wanted
-		isUrgent bool
+		source              *SourceTopic
+		wanted              []wanted
+		isUrgent, wasUrgent bool
 	}
 	for name, c := range map[string]struct {
 		change func(*call)
@@ -25,8 +25,9 @@ func TestWhenAFeedKeepsWhatItHasRead(t *testing.T) {
 		"a partition is added":   {func(c *call) { c.source, c.wanted = sourceWith(5, 5, 5), fromStart(3) }, []int{0, 1}},
 		"a partition is missing": {func(c *call) { c.source, c.wanted = sourceWith(5), fromStart(1) }, nil},
 		"another topic":          {func(c *call) { c.source.ID = "other" }, nil},
-		"a verb waits":           {func(c *call) { c.isUrgent = true }, []int{0, 1}},
-		"a verb ends before it":  {func(c *call) { c.isUrgent, c.wanted[1].until = true, 0 }, []int{0}},
+		"a verb waits":           {func(c *call) { c.isUrgent = true }, nil},
+		"a verb goes on":         {func(c *call) { c.isUrgent, c.wasUrgent = true, true }, []int{0, 1}},
+		"a verb ends before it":  {func(c *call) { c.isUrgent, c.wasUrgent, c.wanted[1].until = true, true, 0 }, []int{0}},
 		"another term":           {func(c *call) { c.source.Leaders[0].Term++ }, []int{1}},
 		"another position":       {func(c *call) { c.wanted[1].from = 1 }, []int{0}},
 		"an unknown position":    {func(c *call) { c.wanted[1].from = store.UnknownOffset }, []int{0}},
@@ -37,6 +38,7 @@ func TestWhenAFeedKeepsWhatItHasRead(t *testing.T) {
 
 		next := call{source: sourceWith(5, 5), wanted: fromStart(2)}
 		c.change(&next)
+		f.wasUrgent = next.wasUrgent
 		f.follow(next.source, next.wanted, next.isUrgent, 0)
 
 		var kept []int
