@@ -188,6 +188,8 @@ type trueMirror struct {
 	*store.Mirror
 	since   time.Time
 	fetched time.Time // when it was last seen to be fetched
+	// shown is when a status last had a failure for it while no Fetch timed out, or zero.
+	shown time.Time
 }
 
 func (s *site) followTruth() (*truth, error) {
