@@ -43,12 +43,12 @@ func (g *troubledGroup) CommitOffsets(ctx context.Context, offsets []host.GroupO
 
 // troubles returns the functions that begin or end each trouble, by its name.
 func (g *troubledGroup) troubles() (names []string, set []func(bool)) {
-	const nobody = `{"groupFilters":[{"name":"other","patternType":"LITERAL","filterType":"INCLUDE"}]}`
+	const withoutG = `{"groupFilters":[{"name":"other","patternType":"LITERAL","filterType":"INCLUDE"}]}`
 	const filters = "consumer.offset.group.filters"
-	everybody := strings.Replace(nobody, "other", "*", 1)
+	withG := strings.Replace(withoutG, "other", "*", 1)
 	return []string{"transaction", "read fails", "commit fails", "source fails", "excluded", "paused"}, []func(bool){
 		g.isPending.Store, g.readFails.Store, g.commitFails.Store, g.sourceFails.Store,
-		func(on bool) { g.alterLink(filters, map[bool]string{true: nobody, false: everybody}[on]) },
+		func(on bool) { g.alterLink(filters, map[bool]string{true: withoutG, false: withG}[on]) },
 		func(on bool) { g.alterLink("cluster.link.paused", fmt.Sprint(on)) },
 	}
 }
@@ -60,10 +60,13 @@ type lastCommit struct {
 	// isSeen is set once the task could read both clusters after the commit. isInDoubt is set if it could not do so between
 	// this commit and the last one on the other cluster.
 	isSeen, isInDoubt bool
+	// isAfterRestart is set from a restart until the task could read both clusters.
+	isAfterRestart bool
 }
 
 func (c lastCommit) followedBy(offset int64, isHere bool) lastCommit {
-	return lastCommit{offset: offset, isHere: isHere, isInDoubt: !c.isSeen && (c.isInDoubt || c.isHere != isHere)}
+	isInDoubt := c.isAfterRestart || !c.isSeen && (c.isInDoubt || c.isHere != isHere)
+	return lastCommit{offset: offset, isHere: isHere, isInDoubt: isInDoubt, isAfterRestart: c.isAfterRestart}
 }
 
 // In random histories, a group ends with its last commit, on whichever cluster that was.
@@ -83,14 +86,14 @@ func playCommits(t *testing.T, dice *rand.Rand) {
 	east.commit("g", "a", 50)
 	g, opts := &troubledGroup{broker: west}, west.options()
 	opts.Tasks.Offsets = g
-	west.runWith(west, opts)
+	stop := west.runWith(west, opts)
 	time.Sleep(twoRounds)
 
 	last, sourceOffsets := lastCommit{offset: 50, isSeen: true}, dice.Perm(50)
 	names, set := g.troubles()
 	troubles := map[int]bool{}
 	for step := range steps {
-		switch i := dice.IntN(len(names)); dice.IntN(7) {
+		switch i := dice.IntN(len(names)); dice.IntN(8) {
 		case 0:
 			last = last.followedBy(int64(sourceOffsets[step]), false)
 			east.commit("g", "a", last.offset)
@@ -107,10 +110,17 @@ func playCommits(t *testing.T, dice *rand.Rand) {
 		case 5:
 			t.Log("the troubles end")
 			endAll(troubles, set)
+		case 6:
+			t.Log("restart")
+			west.must(stop())
+			stop = west.runWith(west, opts)
+			last.isAfterRestart, last.isInDoubt = true, last.isInDoubt || !last.isSeen
 		}
 		if dice.IntN(3) > 0 {
 			time.Sleep(twoRounds)
-			last.isSeen = last.isSeen || len(troubles) == 0
+			if len(troubles) == 0 {
+				last.isSeen, last.isAfterRestart = true, false
+			}
 		}
 		t.Logf("at %s, the last commit is %+v, and the mirror topic has %v", time.Now().Format("04:05"), last, west.committed("g", "a"))
 	}
@@ -122,7 +132,7 @@ func playCommits(t *testing.T, dice *rand.Rand) {
 	west.alter(verb, "a")
 	time.Sleep(twoRounds)
 	west.wantStatus("a", link.MirrorStopped, "")
-	if isUnread := verb == link.Failover && !last.isHere && !last.isSeen; !last.isInDoubt && !isUnread {
+	if isUnread := verb == link.Failover && !last.isHere && (!last.isSeen || last.isAfterRestart); !last.isInDoubt && !isUnread {
 		t.Log(verb)
 		west.wantOffset("g", "a", last.offset)
 	}
