@@ -20,8 +20,8 @@ import (
 const (
 	// maxWitnesses is the greatest number of source topics that a search asks for.
 	maxWitnesses = 16
-	// pausePerTopic is how long the watch rests after a search without a witness, for each mirror topic that it has read.
-	pausePerTopic = time.Second
+	// After a search without a witness, the watch rests so long for each question, and for each mirror topic that was read.
+	pausePerQuestion, pausePerTopic = time.Second, 10 * time.Millisecond
 	// pauseAfterFailure keeps a source whose log hangs from delaying every round.
 	pauseAfterFailure = time.Minute
 )
@@ -60,7 +60,7 @@ func (s *aclSync) searchWitness(ctx context.Context, a *scheduler.Attempt) error
 		err = s.findWitness(ctx, a, candidates)
 	}
 
-	pause := min(time.Duration(read)*pausePerTopic, prunePeriod)
+	pause := min(time.Duration(len(candidates))*pausePerQuestion+time.Duration(read)*pausePerTopic, prunePeriod)
 	switch {
 	case err == nil && s.sources.witness != nil:
 		s.sources.areGone, pause = false, 0
