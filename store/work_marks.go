@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -13,7 +14,7 @@ import (
 // [Cluster.Done].
 func (s hostSeam) ReportMarks(ctx context.Context, d Duty, marks []linktask.Mark) error {
 	_, err := s.c.reportAbout(ctx, &d, fsm.MirrorEvent{Name: eventGroupsReported}, func(a *topicChange) (changed bool, _ error) {
-		if !hasCopy(&a.after.State) || slices.Equal(a.after.marks, marks) {
+		if !hasCopy(&a.after.State) || linktask.AreSameMarks(a.after.marks, marks) {
 			return false, nil
 		}
 		a.after.marks = marks
@@ -23,7 +24,8 @@ func (s hostSeam) ReportMarks(ctx context.Context, d Duty, marks []linktask.Mark
 }
 
 // markFields are the three fields of the marks, from a tag on. An older program keeps them when it stops the topic, so they
-// have the sequence number to which they belong, plus one.
+// have the sequence number to which they belong, plus one. The numbers of a mark are the count of its offsets, and each
+// partition with its offset.
 func markFields(c *codec, tag uint64, r *mirrorRecord) {
 	if c.writing && len(r.marks) == 0 || c.isReadToEnd() {
 		return
@@ -32,24 +34,35 @@ func markFields(c *codec, tag uint64, r *mirrorRecord) {
 	sequence := uint64(r.State.Sequence) + 1
 	var of uint64
 	var names []byte
-	var sources []int64
+	var numbers []int64
 	for _, m := range r.marks {
 		names = append(binary.AppendUvarint(names, uint64(len(m.Group))), m.Group...)
-		sources, of = append(sources, m.Source), sequence
+		numbers, of = append(numbers, int64(len(m.Source))), sequence
+		for _, partition := range slices.Sorted(maps.Keys(m.Source)) {
+			numbers = append(numbers, int64(partition), m.Source[partition])
+		}
 	}
 	countField(c, tag, &of, 1<<32)
 	textField(c, tag+1, &names)
-	numbersField(c, tag+2, &sources)
+	numbersField(c, tag+2, &numbers)
 	if c.writing || of != sequence {
 		return
 	}
 
 	l := lengths{tag + 1, names}
-	for _, source := range sources {
-		group, _ := l.text(c, 0)
-		r.marks = append(r.marks, linktask.Mark{Group: group, Source: source})
+	for len(numbers) > 0 && 0 <= numbers[0] && numbers[0] <= int64(len(numbers)-1)/2 {
+		var m linktask.Mark
+		m.Group, _ = l.text(c, 0)
+		end := 1 + 2*numbers[0]
+		if end > 1 {
+			m.Source = map[int]int64{}
+		}
+		for pair := range slices.Chunk(numbers[1:end], 2) {
+			m.Source[int(pair[0])] = pair[1]
+		}
+		r.marks, numbers = append(r.marks, m), numbers[end:]
 	}
-	if len(l.rest) > 0 {
-		c.fail("has more names in field %d than numbers in the next", tag+1)
+	if len(l.rest) > 0 || len(numbers) > 0 {
+		c.fail("has a bad mark in the fields from %d on", tag)
 	}
 }

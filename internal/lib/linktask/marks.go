@@ -1,9 +1,6 @@
 package linktask
 
 import (
-	"cmp"
-	"encoding/binary"
-	"hash/fnv"
 	"maps"
 	"slices"
 )
@@ -12,23 +9,19 @@ import (
 type Mark struct {
 	// Group is the name on the source.
 	Group string
-	// Source is a digest of the group's offsets on the source. While it has these, the group has moved if it is ahead here.
-	// 0 matches no offsets: the source has committed last.
-	Source int64
+	// Source has the group's offsets on the source, by partition. Until one of them changes, the group has moved if it is
+	// ahead here. It is nil if the source has committed last. It must not be modified.
+	Source map[int]int64
 }
 
-// maxMarkBytes limits the stored marks of a topic. Each counts as its name and markBytes.
-const maxMarkBytes, markBytes = 32 << 10, 12
+// The stored marks of a topic are limited. Each counts as its name, and bytesPerEntry for itself and each offset.
+const maxMarkBytes, bytesPerEntry = 128 << 10, 12
 
-// digestOf returns a [Mark].Source. It is stored, so it must not change.
-func digestOf(offsets map[int]int64) int64 {
-	var b []byte
-	for _, partition := range slices.Sorted(maps.Keys(offsets)) {
-		b = binary.AppendVarint(binary.AppendVarint(b, int64(partition)), offsets[partition])
-	}
-	digest := fnv.New64a()
-	digest.Write(b)
-	return cmp.Or(int64(digest.Sum64()), 1)
+func (m *Mark) size() int { return len(m.Group) + bytesPerEntry*(1+len(m.Source)) }
+
+// AreSameMarks reports whether two lists of marks are equal.
+func AreSameMarks(a, b []Mark) bool {
+	return slices.EqualFunc(a, b, func(a, b Mark) bool { return a.Group == b.Group && maps.Equal(a.Source, b.Source) })
 }
 
 // NoteStored notes the marks that the store has now. A new history begins with them.
@@ -40,7 +33,7 @@ func (h *History) NoteStored(marks []Mark) {
 
 	for _, m := range marks {
 		if i, known := h.find(m.Group); !known {
-			h.groups = slices.Insert(h.groups, i, pastGroup{name: m.Group, mark: new(m.Source), isInherited: true})
+			h.groups = slices.Insert(h.groups, i, pastGroup{name: m.Group, mark: &m, isInherited: true})
 		}
 	}
 }
@@ -49,24 +42,24 @@ func (h *History) NoteStored(marks []Mark) {
 func (h *History) Marks() (marks []Mark, areNew bool, omitted int) {
 	room := maxMarkBytes
 	for i := range h.groups {
-		switch g := &h.groups[i]; {
-		case g.mark == nil:
-		case len(g.name)+markBytes > room:
+		switch m := h.groups[i].mark; {
+		case m == nil:
+		case m.size() > room:
 			omitted++
 		default:
-			room -= len(g.name) + markBytes
-			marks = append(marks, Mark{Group: g.name, Source: *g.mark})
+			room -= m.size()
+			marks = append(marks, *m)
 		}
 	}
-	return marks, !slices.Equal(marks, h.stored), omitted
+	return marks, !AreSameMarks(marks, h.stored), omitted
 }
 
 // updateMark follows [pastGroup.follow]. The mark changes rarely, even while the group commits on one cluster all the time.
 func (g *pastGroup) updateMark(now groupOffsets, hasNewsThere bool, ends []int64) {
 	switch {
 	case g.run.isLastHere, !hasNewsThere && !now.mayBeAhead(ends):
-		g.mark = new(digestOf(now.source))
+		g.mark = &Mark{Group: g.name, Source: maps.Clone(g.run.last.source)}
 	case hasNewsThere, !now.isHidden(), g.mark == nil:
-		g.mark = new(int64(0))
+		g.mark = &Mark{Group: g.name}
 	}
 }
