@@ -24,8 +24,8 @@ func (s hostSeam) ReportMarks(ctx context.Context, d Duty, marks []linktask.Mark
 }
 
 // markFields are the three fields of the marks, from a tag on. An older program keeps them when it stops the topic, so they
-// have the sequence number to which they belong, plus one. The numbers of a mark are the count of its offsets, and each
-// partition with its offset.
+// have the sequence number to which they belong, plus one. The numbers of a mark are its progress, the count of its
+// offsets, and each partition with its offset.
 func markFields(c *codec, tag uint64, r *mirrorRecord) {
 	if c.writing && len(r.marks) == 0 || c.isReadToEnd() {
 		return
@@ -37,7 +37,7 @@ func markFields(c *codec, tag uint64, r *mirrorRecord) {
 	var numbers []int64
 	for _, m := range r.marks {
 		names = append(binary.AppendUvarint(names, uint64(len(m.Group))), m.Group...)
-		numbers, of = append(numbers, int64(len(m.Source))), sequence
+		numbers, of = append(numbers, m.Progress, int64(len(m.Source))), sequence
 		for _, partition := range slices.Sorted(maps.Keys(m.Source)) {
 			numbers = append(numbers, int64(partition), m.Source[partition])
 		}
@@ -50,14 +50,14 @@ func markFields(c *codec, tag uint64, r *mirrorRecord) {
 	}
 
 	l := lengths{tag + 1, names}
-	for len(numbers) > 0 && 0 <= numbers[0] && numbers[0] <= int64(len(numbers)-1)/2 {
-		var m linktask.Mark
+	for len(numbers) >= 2 && 0 <= numbers[1] && numbers[1] <= int64(len(numbers)-2)/2 {
+		m := linktask.Mark{Progress: numbers[0]}
 		m.Group, _ = l.text(c, 0)
-		end := 1 + 2*numbers[0]
-		if end > 1 {
+		end := 2 + 2*numbers[1]
+		if end > 2 {
 			m.Source = map[int]int64{}
 		}
-		for pair := range slices.Chunk(numbers[1:end], 2) {
+		for pair := range slices.Chunk(numbers[2:end], 2) {
 			m.Source[int(pair[0])] = pair[1]
 		}
 		r.marks, numbers = append(r.marks, m), numbers[end:]

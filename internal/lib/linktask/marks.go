@@ -9,9 +9,12 @@ import (
 type Mark struct {
 	// Group is the name on the source.
 	Group string
-	// Source has the group's offsets on the source, by partition. Until one of them changes, the group has moved if it is
-	// ahead here. It is nil if the source has committed last. It must not be modified.
+	// Source has the group's offsets on the source, by partition. It is nil while they keep changing. It must not be
+	// modified.
 	Source map[int]int64
+	// Progress is 0 if the group has committed here since it has those offsets. Otherwise it is the [groupOffsets.progress]
+	// that such a commit would exceed.
+	Progress int64
 }
 
 // The stored marks of a topic are limited. Each counts as its name, and bytesPerEntry for itself and each offset.
@@ -21,7 +24,9 @@ func (m *Mark) size() int { return len(m.Group) + bytesPerEntry*(1+len(m.Source)
 
 // AreSameMarks reports whether two lists of marks are equal.
 func AreSameMarks(a, b []Mark) bool {
-	return slices.EqualFunc(a, b, func(a, b Mark) bool { return a.Group == b.Group && maps.Equal(a.Source, b.Source) })
+	return slices.EqualFunc(a, b, func(a, b Mark) bool {
+		return a.Group == b.Group && a.Progress == b.Progress && maps.Equal(a.Source, b.Source)
+	})
 }
 
 // NoteStored notes the marks that the store has now. A new history begins with them.
@@ -55,11 +60,31 @@ func (h *History) Marks() (marks []Mark, areNew bool, omitted int) {
 }
 
 // updateMark follows [pastGroup.follow]. The mark changes rarely, even while the group commits on one cluster all the time.
-func (g *pastGroup) updateMark(now groupOffsets, hasNewsThere bool, ends []int64) {
+func (g *pastGroup) updateMark(now groupOffsets, hasNewsThere bool) {
 	switch {
-	case g.run.isLastHere, !hasNewsThere && !now.mayBeAhead(ends):
+	case g.isInherited:
+	case g.run.isLastHere:
 		g.mark = &Mark{Group: g.name, Source: maps.Clone(g.run.last.source)}
-	case hasNewsThere, !now.isHidden(), g.mark == nil:
+	case !hasNewsThere && !now.isHidden() && !g.run.last.isHidden():
+		g.mark = &Mark{Group: g.name, Source: maps.Clone(g.run.last.source), Progress: g.run.last.progress()}
+	case hasNewsThere, g.mark == nil:
 		g.mark = &Mark{Group: g.name}
 	}
+}
+
+// resumeRun is [pastGroup.beginRun] for a group that an earlier process has marked. While its offsets here are hidden, the
+// mark stays the only evidence.
+func (g *pastGroup) resumeRun(now groupOffsets) {
+	isSourceUnchanged := maps.Equal(now.source, g.mark.Source)
+	g.beginRun(now, true, isSourceUnchanged && now.progress() > g.mark.Progress)
+	g.isInherited, g.wasCompared = isSourceUnchanged && !g.run.isLastHere && now.isHidden(), true
+}
+
+// progress is a positive number that grows with each offset on this cluster.
+func (o groupOffsets) progress() int64 {
+	sum := int64(1)
+	for _, offset := range o.local {
+		sum += offset - noOffset
+	}
+	return sum
 }
