@@ -36,6 +36,10 @@ type Identity struct {
 	absentUntil time.Time
 	// losses counts the memberships that it has lost in a row.
 	losses int
+	// keepsShares is set from a join until the process finds that other hosts may have had its shares.
+	keepsShares bool
+	// leftInTerm is the newest term of the roster when the process has last left it.
+	leftInTerm kv.Revision
 }
 
 // NewIdentity returns the identity of a process that has never joined.
@@ -49,12 +53,17 @@ func (id *Identity) replacedBy(holder string, revision kv.Revision) bool {
 }
 
 // Membership is one stay of a process in the roster. Its methods are safe for concurrent use, except that
-// TermOf, MarkSurplus and ReleaseSurplus belong to one goroutine.
+// TermOf, MarkSurplus, ReleaseSurplus and Leave belong to the goroutine that uses its [Identity].
 type Membership struct {
 	roster  *Roster
+	id      *Identity
 	process string
 	lease   kv.Lease    // empty if the backend has no leases
 	joined  kv.Revision // the revision of the roster that it began with
+	// continues is the result of [Membership.Continues].
+	continues bool
+	// patientUntil is the time before which this host evicts no other one.
+	patientUntil time.Time
 
 	// life is done when the membership has ended; its cause says why.
 	life context.Context
@@ -113,7 +122,12 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 		return nil, err
 	}
 	record := hostRecord{process: id.process, lease: lease}
-	next := p.table.join(host, id.process).deal(time.Now())
+	next := p.table.renew(host, time.Now())
+	if p.table.Hosts[host] != id.process {
+		next = p.table.join(host, id.process)
+		id.keepsShares = id.keepsShares && p.table.newestTerm() == id.leftInTerm
+	}
+	next = next.deal(time.Now())
 	t := r.changeRoster(p, next)
 	t.Ops = append(t.Ops, kv.Op{Key: r.hostKey(host), Value: record.encode()})
 
@@ -131,7 +145,8 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	p.hosts[host] = record
 	p.table, p.revision = next, rev
 
-	m := &Membership{roster: r, process: id.process, lease: lease, joined: rev, recordRevision: rev}
+	m := &Membership{roster: r, id: id, process: id.process, lease: lease, joined: rev, recordRevision: rev}
+	m.continues, m.patientUntil = id.keepsShares, id.patientUntil()
 	m.life, m.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	m.steward = newSteward(m)
 	m.noteConfirmed(p.began, p)
@@ -143,11 +158,16 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 			return nil, err
 		}
 	}
+	id.keepsShares = true
 	return m, nil
 }
 
 // Joined returns the revision of the roster that the membership began with.
 func (m *Membership) Joined() kv.Revision { return m.joined }
+
+// Continues reports whether the process has the shares of its last membership again, and no other host has had them
+// meanwhile. That is usual after an outage of the backend.
+func (m *Membership) Continues() bool { return m.continues }
 
 // End ends the membership, and releases no shares: the other hosts get them when they evict this one.
 func (m *Membership) End() { m.end(nil) }
@@ -396,6 +416,7 @@ func (m *Membership) Leave() {
 		if err != nil || !m.IsIn(p.table) {
 			return err
 		}
+		m.id.leftInTerm = p.table.newestTerm()
 		t := m.roster.changeRoster(p, p.table.leave(host).deal(time.Now()))
 		t.Ops = append(t.Ops, kv.Op{Key: m.roster.hostKey(host), Delete: true})
 		_, err = m.roster.cfg.Backend.Commit(ctx, t)

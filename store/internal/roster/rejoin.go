@@ -18,6 +18,8 @@ const (
 	slowRead = pacing.LeaseTimeout / 2
 	// shortStay is the age below which a lost membership counts as one that the host could not keep.
 	shortStay = time.Minute
+	// patientLosses limits [Identity.patientUntil], or a host whose memberships are all short would never evict a dead one.
+	patientLosses = 3
 )
 
 // absences are the pauses after such memberships. The first loss in a row has none.
@@ -32,6 +34,15 @@ func (id *Identity) NoteLoss(lasted time.Duration) {
 	}
 	id.absentUntil = time.Now().Add(absences.After(id.losses))
 	id.losses++
+}
+
+// patientUntil returns when a process that joins now may evict others. An outage of the backend lets all leases expire. The
+// first host to return gives the others time to do so too, because they know more about their topics than the store has.
+func (id *Identity) patientUntil() time.Time {
+	if !id.keepsShares || id.losses > patientLosses {
+		return time.Time{}
+	}
+	return time.Now().Add(pacing.EvictAfter)
 }
 
 // AwaitFitness returns when the host is likely to keep a membership, or when no other host is alive. If it has

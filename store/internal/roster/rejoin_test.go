@@ -36,6 +36,81 @@ func TestAHostStaysOutAfterLosses(t *testing.T) {
 	}
 }
 
+func TestWhichMembershipsContinue(t *testing.T) {
+	for name, c := range map[string]struct {
+		between func(c *cluster, a *testHost)
+		want    bool
+	}{
+		"after an outage":    {func(*cluster, *testHost) { time.Sleep(time.Minute) }, true},
+		"with a lost answer": {func(_ *cluster, a *testHost) { a.loseNextAnswer() }, true},
+		"after leaving":      {func(_ *cluster, a *testHost) { a.Leave() }, true},
+		"after leaving to another host": {func(c *cluster, a *testHost) {
+			c.host("b").join()
+			a.Leave()
+		}, false},
+		"after an eviction, with a lost answer": {func(c *cluster, a *testHost) {
+			time.Sleep(time.Minute)
+			b := c.host("b").join()
+			b.step()
+			b.Leave()
+			a.loseNextAnswer()
+		}, false},
+	} {
+		runCase(t, name, func(t *testing.T, cl *cluster) {
+			a := cl.host("a").join()
+			wantEqual(t, "the first one continues", a.Continues(), false)
+			term := cl.table().Term("t")
+			a.End()
+
+			c.between(cl, a)
+			wantEqual(t, "the second one continues", a.join().Continues(), c.want)
+			wantEqual(t, "the term has grown", cl.table().Term("t") > term, true)
+			a.End()
+			wantEqual(t, "the third one continues", a.join().Continues(), true)
+		})
+	}
+}
+
+func TestAHostThatReturnsHasTheSameShares(t *testing.T) {
+	runCase(t, "also more than its part", func(t *testing.T, c *cluster) {
+		b := c.host("b").join()
+		c.host("a").join()
+		b.End()
+		b.join()
+		wantEqual(t, "shares of b", c.table().count("b"), Shares)
+	})
+}
+
+func TestAHostThatReturnsFromAnOutageAwaitsTheOthers(t *testing.T) {
+	afterOutage := func(c *cluster) (a *testHost) {
+		a = c.host("a").join()
+		c.host("b").join()
+		a.End()
+		a.id.NoteLoss(time.Hour)
+		time.Sleep(time.Minute)
+		return a.join()
+	}
+	runCase(t, "for six seconds", func(_ *testing.T, c *cluster) {
+		a := afterOutage(c)
+		stepFor(5, a)
+		c.wantHosts("a", "b")
+		stepFor(1, a)
+		c.wantHosts("a")
+	})
+	runCase(t, "not if its memberships keep ending sooner", func(_ *testing.T, c *cluster) {
+		a := afterOutage(c)
+		for range patientLosses {
+			stepFor(1, a)
+			c.wantHosts("a", "b")
+			a.End()
+			a.id.NoteLoss(time.Second)
+			a.join()
+		}
+		a.step()
+		c.wantHosts("a")
+	})
+}
+
 func TestASlowHostStaysOut(t *testing.T) {
 	for name, want := range map[string]struct {
 		other string

@@ -131,6 +131,10 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 // leases at once, so that it lasts for one round trip however many hosts there are.
 func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err error) {
 	silent := s.silentHosts(p)
+	if time.Now().Before(s.m.patientUntil) {
+		return nil, nil
+	}
+
 	names := slices.Sorted(maps.Keys(p.table.Hosts))
 	alive, failures := make([]bool, len(names)), make([]error, len(names))
 

@@ -24,7 +24,7 @@ type Table struct {
 
 type share struct {
 	Host string `json:"host"`
-	// Term increases when the share gets another host or process.
+	// Term increases when the share gets another host, process or membership.
 	Term kv.Revision `json:"term"`
 }
 
@@ -58,6 +58,18 @@ func (t Table) join(host, process string) Table {
 	return t
 }
 
+// renew returns the roster with a new term for each share of a host.
+func (t Table) renew(host string, now time.Time) Table {
+	term := t.nextTerm(now)
+	t.Shares = slices.Clone(t.Shares)
+	for i := range t.Shares {
+		if t.Shares[i].Host == host {
+			t.Shares[i].Term = term
+		}
+	}
+	return t
+}
+
 // leave returns the roster without a host.
 func (t Table) leave(host string) Table {
 	t = Table{Hosts: maps.Clone(t.Hosts), Shares: slices.Clone(t.Shares)}
@@ -80,14 +92,22 @@ func (t Table) free(n int) Table {
 	return t
 }
 
-// deal returns the roster after assigning each free share to the host with the fewest. A new term is at least
-// the current time, so that terms increase even if the store was loaded from a backup.
-func (t Table) deal(now time.Time) Table {
-	t.Shares = slices.Clone(t.Shares)
-	term := kv.Revision(max(now.UnixMilli(), 1))
+func (t Table) newestTerm() (term kv.Revision) {
 	for _, s := range t.Shares {
-		term = max(term, s.Term+1)
+		term = max(term, s.Term)
 	}
+	return term
+}
+
+// nextTerm is at least the current time, so that terms increase even if the store was loaded from a backup.
+func (t Table) nextTerm(now time.Time) kv.Revision {
+	return max(kv.Revision(max(now.UnixMilli(), 0)), t.newestTerm()+1)
+}
+
+// deal returns the roster after assigning each free share to the host with the fewest.
+func (t Table) deal(now time.Time) Table {
+	term := t.nextTerm(now)
+	t.Shares = slices.Clone(t.Shares)
 	for i := range t.Shares {
 		if s := &t.Shares[i]; s.Host == "" && len(t.Hosts) > 0 {
 			s.Host, _ = t.fewest()
