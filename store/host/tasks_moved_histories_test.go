@@ -46,10 +46,15 @@ func (g *troubledGroup) troubles() (names []string, set []func(bool)) {
 	const withoutG = `{"groupFilters":[{"name":"other","patternType":"LITERAL","filterType":"INCLUDE"}]}`
 	const filters = "consumer.offset.group.filters"
 	withG := strings.Replace(withoutG, "other", "*", 1)
-	return []string{"transaction", "read fails", "commit fails", "source fails", "excluded", "paused"}, []func(bool){
+	alterLink := func(name, value string) {
+		setDown(g.backend, false)
+		g.alterLink(name, value)
+	}
+	return []string{"transaction", "read fails", "commit fails", "source fails", "excluded", "paused", "store fails"}, []func(bool){
 		g.isPending.Store, g.readFails.Store, g.commitFails.Store, g.sourceFails.Store,
-		func(on bool) { g.alterLink(filters, map[bool]string{true: withoutG, false: withG}[on]) },
-		func(on bool) { g.alterLink("cluster.link.paused", fmt.Sprint(on)) },
+		func(on bool) { alterLink(filters, map[bool]string{true: withoutG, false: withG}[on]) },
+		func(on bool) { alterLink("cluster.link.paused", fmt.Sprint(on)) },
+		func(on bool) { setDown(g.backend, on) },
 	}
 }
 
@@ -91,7 +96,7 @@ func playCommits(t *testing.T, dice *rand.Rand) {
 
 	last, sourceOffsets := lastCommit{offset: 50, isSeen: true}, dice.Perm(50)
 	names, set := g.troubles()
-	troubles := map[int]bool{}
+	troubles := map[int]bool{} // a step that needs the store ends its outage, and leaves it here
 	for step := range steps {
 		switch i := dice.IntN(len(names)); dice.IntN(8) {
 		case 0:
@@ -112,6 +117,7 @@ func playCommits(t *testing.T, dice *rand.Rand) {
 			endAll(troubles, set)
 		case 6:
 			t.Log("restart")
+			setDown(west.backend, false)
 			west.must(stop())
 			stop = west.runWith(west, opts)
 			last.isAfterRestart, last.isInDoubt = true, last.isInDoubt || !last.isSeen
