@@ -36,8 +36,8 @@ type sources struct {
 
 // watchSources notices when the last source is deleted. That usually takes one question.
 func (s *aclSync) watchSources(ctx context.Context, a *scheduler.Attempt) {
-	err := s.askWitness(ctx, a)
-	if errors.Is(err, errRebuilt) && !time.Now().Before(s.sources.nextSearch) {
+	exists, err := s.askWitness(ctx, a)
+	if err == nil && !exists && !time.Now().Before(s.sources.nextSearch) {
 		err = s.searchWitness(ctx, a)
 	}
 	if shared.IgnoreOvertaken(err) != nil && !errors.Is(err, errRebuilt) && ctx.Err() == nil {
@@ -45,12 +45,16 @@ func (s *aclSync) watchSources(ctx context.Context, a *scheduler.Attempt) {
 	}
 }
 
-// askWitness returns errRebuilt if no witness is known, or if its source is gone.
-func (s *aclSync) askWitness(ctx context.Context, a *scheduler.Attempt) error {
+// askWitness reports whether a witness is known, and its source still exists.
+func (s *aclSync) askWitness(ctx context.Context, a *scheduler.Attempt) (exists bool, _ error) {
 	if s.sources.witness == nil {
-		return errRebuilt
+		return false, nil
 	}
-	return s.findWitness(ctx, a, []store.Mirror{*s.sources.witness})
+	err := s.findWitness(ctx, a, []store.Mirror{*s.sources.witness})
+	if errors.Is(err, errRebuilt) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // searchWitness returns errRebuilt if the link has mirror topics, and the other cluster has none of their sources.
@@ -73,10 +77,10 @@ func (s *aclSync) searchWitness(ctx context.Context, a *scheduler.Attempt) error
 	return err
 }
 
-// readCandidates returns the mirror topics whose sources are most likely to exist: the ACTIVE ones, then the others that
-// have not stopped, then those that have stopped last. A topic that has become ACTIVE during the doubt may have
-// been created from the rebuilt cluster, or only resumed. So such topics count only if there is no other. read is the
-// number of topics that were read.
+// readCandidates returns the mirror topics whose sources are most likely to exist, and how many topics it has read. The
+// ACTIVE ones come first, then the others that have not stopped, then those that have stopped last.
+//
+// A topic that has become ACTIVE during the doubt may mirror the rebuilt cluster. It counts only if there is no other.
 func (s *aclSync) readCandidates(ctx context.Context, a *scheduler.Attempt) (candidates []store.Mirror, read int, _ error) {
 	mayBeNew := func(m store.Mirror) bool {
 		return m.State.Status == link.MirrorActive && m.StateTime.After(s.trust.doubtedSince)
