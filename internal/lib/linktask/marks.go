@@ -43,7 +43,7 @@ func (h *History) NoteStored(marks []Mark) {
 	}
 }
 
-// Marks returns the marks to store, whether the store has others, and the number of those that don't fit.
+// Marks returns the marks to store. areNew is set if they differ from the stored ones, and omitted counts those that don't fit.
 func (h *History) Marks() (marks []Mark, areNew bool, omitted int) {
 	room := maxMarkBytes
 	for i := range h.groups {
