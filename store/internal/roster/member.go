@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
@@ -32,14 +33,20 @@ type Identity struct {
 	predecessor string
 	since       kv.Revision
 
-	// Beside other hosts, the process does not join before absentUntil.
-	absentUntil time.Time
+	// Beside other hosts, the process does not join for the absence after it has lost a membership.
+	lostAt  time.Time
+	absence time.Duration
 	// losses counts the memberships that it has lost in a row.
 	losses int
 	// keepsShares is set from a join until the process finds that other hosts may have had its shares.
 	keepsShares bool
 	// leftInTerm is the newest term of the roster when the process has last left it.
 	leftInTerm kv.Revision
+
+	// seesDeadHost is the result of the last check of a steward, which sets it from its own goroutine.
+	seesDeadHost atomic.Bool
+	// cutWaits counts the memberships in a row that have ended while it was set.
+	cutWaits int
 }
 
 // NewIdentity returns the identity of a process that has never joined.
@@ -116,18 +123,16 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	if !id.claimed {
 		id.predecessor = p.table.Hosts[host]
 	}
+	if p.table.Hosts[host] != id.process && p.table.newestTerm() != id.leftInTerm {
+		id.keepsShares = false
+	}
 
 	lease, err := r.cfg.Leases.Grant(ctx, pacing.EvictAfter)
 	if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 		return nil, err
 	}
 	record := hostRecord{process: id.process, lease: lease}
-	next := p.table.renew(host, time.Now())
-	if p.table.Hosts[host] != id.process {
-		next = p.table.join(host, id.process)
-		id.keepsShares = id.keepsShares && p.table.newestTerm() == id.leftInTerm
-	}
-	next = next.deal(time.Now())
+	next := p.table.join(host, id.process, time.Now()).deal(time.Now())
 	t := r.changeRoster(p, next)
 	t.Ops = append(t.Ops, kv.Op{Key: r.hostKey(host), Value: record.encode()})
 
@@ -146,7 +151,7 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	p.table, p.revision = next, rev
 
 	m := &Membership{roster: r, id: id, process: id.process, lease: lease, joined: rev, recordRevision: rev}
-	m.continues, m.patientUntil = id.keepsShares, id.patientUntil()
+	m.continues, m.patientUntil = id.keepsShares, id.beginWait()
 	m.life, m.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	m.steward = newSteward(m)
 	m.noteConfirmed(p.began, p)

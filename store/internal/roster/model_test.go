@@ -140,7 +140,7 @@ func (o *modelOptions) nextCall(w *model, i int) (request, bool) {
 		return request{}, false
 	}
 
-	r := changeTo(w.roster.real().join(fmt.Sprint(o.name(i)+1), fmt.Sprint(i+1)))
+	r := changeTo(w.roster.real().join(fmt.Sprint(o.name(i)+1), fmt.Sprint(i+1), time.UnixMilli(0)))
 	r.joins = true
 	return r, true
 }

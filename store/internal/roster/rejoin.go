@@ -18,8 +18,6 @@ const (
 	slowRead = pacing.LeaseTimeout / 2
 	// shortStay is the age below which a lost membership counts as one that the host could not keep.
 	shortStay = time.Minute
-	// patientLosses limits [Identity.patientUntil], or a host whose memberships are all short would never evict a dead one.
-	patientLosses = 3
 )
 
 // absences are the pauses after such memberships. The first loss in a row has none.
@@ -32,14 +30,22 @@ func (id *Identity) NoteLoss(lasted time.Duration) {
 	if lasted >= shortStay {
 		id.losses = 0
 	}
-	id.absentUntil = time.Now().Add(absences.After(id.losses))
+	id.lostAt, id.absence = time.Now(), absences.After(id.losses)
 	id.losses++
 }
 
-// patientUntil returns when a process that joins now may evict others. An outage of the backend lets all leases expire. The
-// first host to return gives the others time to do so too, because they know more about their topics than the store has.
-func (id *Identity) patientUntil() time.Time {
-	if !id.keepsShares || id.losses > patientLosses {
+// maxCutWaits is how often in a row the wait of [Identity.beginWait] begins again. A host whose memberships are all short
+// must evict a dead one too.
+const maxCutWaits = 3
+
+// beginWait returns when a process that joins now may evict others. An outage of the backend lets all leases expire. The
+// first host after it gives the others time to return, because they know more about their topics than the store has.
+func (id *Identity) beginWait() (end time.Time) {
+	id.cutWaits++
+	if !id.seesDeadHost.Load() {
+		id.cutWaits = 0
+	}
+	if id.cutWaits > maxCutWaits {
 		return time.Time{}
 	}
 	return time.Now().Add(pacing.EvictAfter)
@@ -70,7 +76,9 @@ func (r *Roster) mustStayOut(ctx context.Context, id *Identity) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if p.ended.Sub(p.began) < slowRead && !p.ended.Before(id.absentUntil) {
+	// If no other host has evicted this one by now, the backend was down for them too.
+	wasOutage := p.table.Hosts[r.cfg.Host] == id.process && p.began.Sub(id.lostAt) >= pacing.EvictAfter
+	if p.ended.Sub(p.began) < slowRead && (wasOutage || p.ended.Sub(id.lostAt) >= id.absence) {
 		return false, nil
 	}
 

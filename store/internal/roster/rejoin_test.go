@@ -36,6 +36,18 @@ func TestAHostStaysOutAfterLosses(t *testing.T) {
 	}
 }
 
+func TestAnOutageOfAllHostsKeepsNoneOut(t *testing.T) {
+	runCase(t, "after many losses", func(t *testing.T, c *cluster) {
+		a, b := c.host("a").join(), c.host("b").join()
+		for range 10 {
+			b.id.NoteLoss(time.Second)
+		}
+		time.Sleep(10 * time.Second)
+		a.join()
+		wantError(t, b.roster.AwaitFitness(t.Context(), b.id, func(why error) { t.Error(why) }), nil)
+	})
+}
+
 func TestWhichMembershipsContinue(t *testing.T) {
 	for name, c := range map[string]struct {
 		between func(c *cluster, a *testHost)
@@ -51,7 +63,7 @@ func TestWhichMembershipsContinue(t *testing.T) {
 		"after an eviction, with a lost answer": {func(c *cluster, a *testHost) {
 			time.Sleep(time.Minute)
 			b := c.host("b").join()
-			b.step()
+			stepFor(6, b)
 			b.Leave()
 			a.loseNextAnswer()
 		}, false},
@@ -81,32 +93,45 @@ func TestAHostThatReturnsHasTheSameShares(t *testing.T) {
 	})
 }
 
-func TestAHostThatReturnsFromAnOutageAwaitsTheOthers(t *testing.T) {
-	afterOutage := func(c *cluster) (a *testHost) {
-		a = c.host("a").join()
-		c.host("b").join()
-		a.End()
-		a.id.NoteLoss(time.Hour)
-		time.Sleep(time.Minute)
-		return a.join()
-	}
-	runCase(t, "for six seconds", func(_ *testing.T, c *cluster) {
-		a := afterOutage(c)
-		stepFor(5, a)
-		c.wantHosts("a", "b")
-		stepFor(1, a)
-		c.wantHosts("a")
-	})
-	runCase(t, "not if its memberships keep ending sooner", func(_ *testing.T, c *cluster) {
-		a := afterOutage(c)
-		for range patientLosses {
-			stepFor(1, a)
-			c.wantHosts("a", "b")
-			a.End()
-			a.id.NoteLoss(time.Second)
-			a.join()
+func TestTheFirstHostAfterAnOutageAwaitsTheOthers(t *testing.T) {
+	outage := func(hosts ...*testHost) {
+		for _, h := range hosts {
+			h.End()
 		}
-		a.step()
+		time.Sleep(time.Minute)
+	}
+	for name, first := range map[string]func(c *cluster, a *testHost) *testHost{
+		"the same process": func(_ *cluster, a *testHost) *testHost { return a },
+		"a new process":    func(c *cluster, _ *testHost) *testHost { return c.host("a") },
+	} {
+		runCase(t, name, func(_ *testing.T, c *cluster) {
+			a := c.host("a").join()
+			outage(a, c.host("b").join())
+			a = first(c, a).join()
+			stepFor(5, a)
+			c.wantHosts("a", "b")
+			stepFor(1, a)
+			c.wantHosts("a")
+		})
+	}
+	runCase(t, "each time, if they return", func(t *testing.T, c *cluster) {
+		a, b := c.host("a").join(), c.host("b").join()
+		for range 10 {
+			outage(a, b)
+			stepFor(1, a.join())
+			stepFor(1, a, b.join())
+			wantEqual(t, "b continues", b.Continues(), true)
+		}
+	})
+	runCase(t, "not for ever, if its memberships keep ending sooner", func(_ *testing.T, c *cluster) {
+		a := c.host("a").join()
+		outage(a, c.host("b").join())
+		for range 1 + maxCutWaits {
+			stepFor(1, a.join())
+			c.wantHosts("a", "b")
+			outage(a)
+		}
+		a.join().step()
 		c.wantHosts("a")
 	})
 }

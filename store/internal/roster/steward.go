@@ -105,6 +105,12 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 	}
 
 	dead, unchecked := s.findDead(ctx, p)
+	if unchecked == nil || len(dead) > 0 {
+		s.m.id.seesDeadHost.Store(len(dead) > 0)
+	}
+	if time.Now().Before(s.m.patientUntil) {
+		dead = nil
+	}
 	next := p.table
 	for _, name := range dead {
 		next = next.leave(name)
@@ -131,10 +137,6 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 // leases at once, so that it lasts for one round trip however many hosts there are.
 func (s *steward) findDead(ctx context.Context, p *presence) (dead []string, err error) {
 	silent := s.silentHosts(p)
-	if time.Now().Before(s.m.patientUntil) {
-		return nil, nil
-	}
-
 	names := slices.Sorted(maps.Keys(p.table.Hosts))
 	alive, failures := make([]bool, len(names)), make([]error, len(names))
 

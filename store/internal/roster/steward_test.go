@@ -76,7 +76,8 @@ func TestEviction(t *testing.T) {
 			c.host(fmt.Sprintf("b%02d", i)).join()
 		}
 		time.Sleep(time.Minute)
-		c.host("a").join().step()
+		a := c.host("a").join()
+		stepFor(6, a)
 		c.wantHosts("a", "b16")
 	})
 }

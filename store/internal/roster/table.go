@@ -50,24 +50,16 @@ func (t Table) equal(other Table) bool {
 	return maps.Equal(t.Hosts, other.Hosts) && slices.Equal(t.Shares, other.Shares)
 }
 
-// join returns the roster with a process as the host of this name. If another process had the name, its
-// shares become free.
-func (t Table) join(host, process string) Table {
-	t = t.leave(host)
-	t.Hosts[host] = process
-	return t
-}
-
-// renew returns the roster with a new term for each share of a host.
-func (t Table) renew(host string, now time.Time) Table {
-	term := t.nextTerm(now)
-	t.Shares = slices.Clone(t.Shares)
-	for i := range t.Shares {
-		if t.Shares[i].Host == host {
-			t.Shares[i].Term = term
+// join returns the roster with a process as the host of this name. The name keeps its shares, in a new term.
+func (t Table) join(host, process string, now time.Time) Table {
+	next, term := t.leave(host), t.nextTerm(now)
+	next.Hosts[host] = process
+	for i, s := range t.Shares {
+		if s.Host == host {
+			next.Shares[i] = share{Host: host, Term: term}
 		}
 	}
-	return t
+	return next
 }
 
 // leave returns the roster without a host.

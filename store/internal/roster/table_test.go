@@ -27,7 +27,8 @@ func TestShareOf(t *testing.T) {
 }
 
 func TestDeal(t *testing.T) {
-	table := Table{Shares: make([]share, 3)}.join("b", "q").join("a", "p").deal(time.UnixMilli(7))
+	now := time.UnixMilli(7)
+	table := Table{Shares: make([]share, 3)}.join("b", "q", now).join("a", "p", now).deal(now)
 
 	t.Run("hosts get shares in turn, by name", func(t *testing.T) {
 		const want = `{"hosts":{"a":"p","b":"q"},"shares":[{"host":"a","term":7},{"host":"b","term":7},{"host":"a","term":7}]}`
