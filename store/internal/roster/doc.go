@@ -9,7 +9,8 @@
 //     lease or writes its record again (a heartbeat). It stops its work if it could not do that for
 //     [pacing.LeaseTimeout].
 //   - Another host evicts it when its lease of [pacing.EvictAfter] has expired, or when its record has not
-//     changed for that time, by the clock of the other host. A host that has just joined first waits as long.
+//     changed for that time, by the clock of the other host. A host that has just joined first waits as long,
+//     unless the roster shows several such waits.
 //   - A host stops the work of a share before it releases the share.
 //   - Each change of the roster requires that the roster is still the one that was read.
 //

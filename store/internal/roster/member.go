@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
@@ -42,11 +41,6 @@ type Identity struct {
 	keepsShares bool
 	// leftInTerm is the newest term of the roster when the process has last left it.
 	leftInTerm kv.Revision
-
-	// seesDeadHost is the result of the last check of a steward, which sets it from its own goroutine.
-	seesDeadHost atomic.Bool
-	// cutWaits counts the memberships in a row that have ended while it was set.
-	cutWaits int
 }
 
 // NewIdentity returns the identity of a process that has never joined.
@@ -69,7 +63,7 @@ type Membership struct {
 	joined  kv.Revision // the revision of the roster that it began with
 	// continues is the result of [Membership.Continues].
 	continues bool
-	// patientUntil is the time before which this host evicts no other one.
+	// patientUntil is the time before which this host awaits dead ones; see [Table.await].
 	patientUntil time.Time
 
 	// life is done when the membership has ended; its cause says why.
@@ -151,7 +145,7 @@ func (r *Roster) tryJoin(ctx context.Context, id *Identity) (*Membership, error)
 	p.table, p.revision = next, rev
 
 	m := &Membership{roster: r, id: id, process: id.process, lease: lease, joined: rev, recordRevision: rev}
-	m.continues, m.patientUntil = id.keepsShares, id.beginWait()
+	m.continues, m.patientUntil = id.keepsShares, time.Now().Add(pacing.EvictAfter)
 	m.life, m.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	m.steward = newSteward(m)
 	m.noteConfirmed(p.began, p)

@@ -34,23 +34,6 @@ func (id *Identity) NoteLoss(lasted time.Duration) {
 	id.losses++
 }
 
-// maxCutWaits is how often in a row the wait of [Identity.beginWait] begins again. A host whose memberships are all short
-// must evict a dead one too.
-const maxCutWaits = 3
-
-// beginWait returns when a process that joins now may evict others. An outage of the backend lets all leases expire. The
-// first host after it gives the others time to return, because they know more about their topics than the store has.
-func (id *Identity) beginWait() (end time.Time) {
-	id.cutWaits++
-	if !id.seesDeadHost.Load() {
-		id.cutWaits = 0
-	}
-	if id.cutWaits > maxCutWaits {
-		return time.Time{}
-	}
-	return time.Now().Add(pacing.EvictAfter)
-}
-
 // AwaitFitness returns when the host is likely to keep a membership, or when no other host is alive. If it has
 // to wait, it first calls waits.
 func (r *Roster) AwaitFitness(ctx context.Context, id *Identity, waits func(why error)) error {

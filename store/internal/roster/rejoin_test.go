@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -126,7 +127,7 @@ func TestTheFirstHostAfterAnOutageAwaitsTheOthers(t *testing.T) {
 	runCase(t, "not for ever, if its memberships keep ending sooner", func(_ *testing.T, c *cluster) {
 		a := c.host("a").join()
 		outage(a, c.host("b").join())
-		for range 1 + maxCutWaits {
+		for range maxWaits {
 			stepFor(1, a.join())
 			c.wantHosts("a", "b")
 			outage(a)
@@ -134,6 +135,48 @@ func TestTheFirstHostAfterAnOutageAwaitsTheOthers(t *testing.T) {
 		a.join().step()
 		c.wantHosts("a")
 	})
+	runCase(t, "however many return before them", func(_ *testing.T, c *cluster) {
+		var hosts []*testHost
+		var names []string
+		for i := range 2 * maxWaits {
+			names = append(names, fmt.Sprint(i))
+			hosts = append(hosts, c.host(names[i]).join())
+		}
+		outage(hosts...)
+		for _, h := range hosts {
+			h.join().step()
+			c.wantHosts(names...)
+		}
+	})
+}
+
+func TestHostsThatKeepRestartingEvictADeadOne(t *testing.T) {
+	for how, stop := range map[string]func(*testHost){"killed": (*testHost).End, "shut down": (*testHost).Leave} {
+		for _, names := range []string{"aaaaa", "acaca", "acdef"} {
+			for _, pause := range []time.Duration{time.Second, 5 * time.Minute} {
+				runCase(t, fmt.Sprint(how, "/", names, "/", pause), func(t *testing.T, c *cluster) {
+					c.host("b").join().End()
+					time.Sleep(time.Minute)
+					for i, name := range names {
+						h := c.host(string(name)).join()
+						h.step()
+						stepFor(5, h)
+						wantEqual(t, fmt.Sprint("b is a host after run ", i), c.table().Hosts["b"] != "", i < maxWaits)
+						stop(h)
+						time.Sleep(pause)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestAWaitThatBeganByAFastClockEnds(t *testing.T) {
+	now := time.Now()
+	table := Decode(nil).join("b", "p", now)
+	table.Awaited = map[string]waits{"b": {Count: maxWaits, LastBegan: now.Add(time.Hour).UnixMilli()}}
+	_, overdue := table.await([]string{"b"}, now)
+	wantEqual(t, "overdue hosts", len(overdue), 1)
 }
 
 func TestASlowHostStaysOut(t *testing.T) {

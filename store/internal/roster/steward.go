@@ -105,13 +105,10 @@ func (s *steward) changeRoster(ctx context.Context, p *presence) (err error) {
 	}
 
 	dead, unchecked := s.findDead(ctx, p)
-	if unchecked == nil || len(dead) > 0 {
-		s.m.id.seesDeadHost.Store(len(dead) > 0)
-	}
-	if time.Now().Before(s.m.patientUntil) {
-		dead = nil
-	}
 	next := p.table
+	if now := time.Now(); now.Before(s.m.patientUntil) {
+		next, dead = next.await(dead, now)
+	}
 	for _, name := range dead {
 		next = next.leave(name)
 	}

@@ -20,6 +20,8 @@ type Table struct {
 	// Hosts has the process that works under each name.
 	Hosts  map[string]string `json:"hosts"`
 	Shares []share           `json:"shares"`
+	// Awaited has the dead hosts that are given time to return.
+	Awaited map[string]waits `json:"awaited,omitempty"`
 }
 
 type share struct {
@@ -47,7 +49,7 @@ func (t Table) encode() []byte {
 }
 
 func (t Table) equal(other Table) bool {
-	return maps.Equal(t.Hosts, other.Hosts) && slices.Equal(t.Shares, other.Shares)
+	return maps.Equal(t.Hosts, other.Hosts) && slices.Equal(t.Shares, other.Shares) && maps.Equal(t.Awaited, other.Awaited)
 }
 
 // join returns the roster with a process as the host of this name. The name keeps its shares, in a new term.
@@ -64,11 +66,12 @@ func (t Table) join(host, process string, now time.Time) Table {
 
 // leave returns the roster without a host.
 func (t Table) leave(host string) Table {
-	t = Table{Hosts: maps.Clone(t.Hosts), Shares: slices.Clone(t.Shares)}
+	t = Table{Hosts: maps.Clone(t.Hosts), Shares: slices.Clone(t.Shares), Awaited: maps.Clone(t.Awaited)}
 	if t.Hosts == nil {
 		t.Hosts = map[string]string{}
 	}
 	delete(t.Hosts, host)
+	delete(t.Awaited, host)
 	for i := range t.Shares {
 		if t.Shares[i].Host == host {
 			t.Shares[i].Host = ""

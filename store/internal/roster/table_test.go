@@ -34,6 +34,12 @@ func TestDeal(t *testing.T) {
 		const want = `{"hosts":{"a":"p","b":"q"},"shares":[{"host":"a","term":7},{"host":"b","term":7},{"host":"a","term":7}]}`
 		wantEqual(t, "record", string(table.encode()), want)
 	})
+	t.Run("a wait is stored until its host joins", func(t *testing.T) {
+		awaiting, _ := table.await([]string{"b"}, time.UnixMilli(7000))
+		_, member, _ := strings.Cut(string(awaiting.encode()), "],")
+		wantEqual(t, "last member", member, `"awaited":{"b":{"count":1,"lastBegan":7000}}}`)
+		wantEqual(t, "awaited hosts after the join", len(awaiting.join("b", "q", now).Awaited), 0)
+	})
 	t.Run("one share more is no surplus", func(t *testing.T) {
 		_, has := table.surplus("a")
 		wantEqual(t, "surplus", has, false)
