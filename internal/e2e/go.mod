@@ -3,9 +3,9 @@ module github.com/clusterlink-go/clusterlink/internal/e2e
 go 1.26.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270105205924-dedf5d333713
+	github.com/clusterlink-go/clusterlink v0.0.0-20270106061033-4e15d523235b
 	github.com/clusterlink-go/clusterlink/internal/examples v0.0.0
-	github.com/clusterlink-go/clusterlink/store/etcdstore v0.0.0-20270105205924-dedf5d333713
+	github.com/clusterlink-go/clusterlink/store/etcdstore v0.0.0-20270106061033-4e15d523235b
 	github.com/confluentinc/ccloud-sdk-go-v2/cmk v0.25.0
 	github.com/confluentinc/ccloud-sdk-go-v2/kafkarest v0.14.0
 	github.com/getkin/kin-openapi v0.152.0
@@ -101,9 +101,9 @@ require (
 )
 
 require (
-	github.com/clusterlink-go/clusterlink/store/boltstore v0.0.0-20270105205924-dedf5d333713
-	github.com/clusterlink-go/clusterlink/store/otel v0.0.0-20270105205924-dedf5d333713
-	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270105205924-dedf5d333713
+	github.com/clusterlink-go/clusterlink/store/boltstore v0.0.0-20270106061033-4e15d523235b
+	github.com/clusterlink-go/clusterlink/store/otel v0.0.0-20270106061033-4e15d523235b
+	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270106061033-4e15d523235b
 	github.com/go-json-experiment/json v1.27.2 // indirect
 	github.com/go-openapi/jsonpointer v0.22.5 // indirect
 	github.com/go-openapi/swag/jsonname v0.25.5 // indirect
