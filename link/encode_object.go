@@ -1,10 +1,9 @@
 package link
 
 import (
+	"encoding/json/jsontext"
 	"iter"
 	"strconv"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // objectWriter appends the members of a JSON object. It is fast because lists of mirror topics

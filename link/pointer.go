@@ -1,11 +1,10 @@
 package link
 
 import (
+	"encoding/json/jsontext"
 	"iter"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Pointer is a JSON pointer (RFC 6901) into a document as it was sent. The empty

@@ -3,9 +3,8 @@ package link
 import (
 	"cmp"
 	"encoding/json"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 )
 
 // LinkConfigData is one config of a link in an answer of the API.
@@ -34,7 +33,7 @@ type LinkConfigData struct {
 	// Reading sets it if it finds them.
 	OldNames bool `json:"-"`
 
-	Extra map[string]json.RawMessage `json:",embed,inline"`
+	Extra map[string]json.RawMessage `json:",embed"`
 }
 
 // linkConfigData is a LinkConfigData without methods.

@@ -2,9 +2,8 @@ package link
 
 import (
 	"encoding/json"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 )
 
 // ErrorBody is the body of an answer that rejects a request. Servers send only
@@ -28,7 +27,7 @@ type ErrorBody struct {
 	// Message is written as null if it is empty.
 	Message string `json:"message"`
 
-	Extra map[string]json.RawMessage `json:",embed,inline"`
+	Extra map[string]json.RawMessage `json:",embed"`
 }
 
 // errorBody is an ErrorBody without methods.

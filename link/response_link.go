@@ -2,9 +2,8 @@ package link
 
 import (
 	"encoding/json"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 )
 
 // LinkData is a link in an answer of the API. Empty cluster ids are written
@@ -37,7 +36,7 @@ type LinkData struct {
 	// CategoryCounts are nil if the server does not send them.
 	CategoryCounts []LinkCategory `json:"category_counts"`
 
-	Extra map[string]json.RawMessage `json:",embed,inline"`
+	Extra map[string]json.RawMessage `json:",embed"`
 }
 
 // LinkTask is one task of a link.
@@ -48,7 +47,7 @@ type LinkTask struct {
 	State    TaskState       `json:"state"`
 	Errors   []LinkTaskError `json:"errors"`
 
-	Extra map[string]json.RawMessage `json:",embed,inline"`
+	Extra map[string]json.RawMessage `json:",embed"`
 }
 
 // LinkTaskError is the error of a task, or the reason why a mirror topic stays in its
@@ -59,7 +58,7 @@ type LinkTaskError struct {
 	ErrorCode    TaskErrorCode `json:"error_code"`
 	ErrorMessage string        `json:"error_message"`
 
-	Extra map[string]json.RawMessage `json:",embed,inline"`
+	Extra map[string]json.RawMessage `json:",embed"`
 }
 
 // LinkCategory is the number of mirror topics in one category.
@@ -69,7 +68,7 @@ type LinkCategory struct {
 	StateCategory StateCategory `json:"state_category"`
 	Count         int           `json:"count"`
 
-	Extra map[string]json.RawMessage `json:",embed,inline"`
+	Extra map[string]json.RawMessage `json:",embed"`
 }
 
 // linkData is a LinkData without methods.

@@ -1,11 +1,10 @@
 package link
 
 import (
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"regexp"
 	"strings"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // schema is a JSON Schema or a part of one.

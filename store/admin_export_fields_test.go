@@ -2,12 +2,11 @@ package store
 
 import (
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"reflect"
 	"slices"
 	"testing"
 	"time"
-
-	jsonv2 "github.com/go-json-experiment/json"
 )
 
 // setFields gives each exported field of a struct a value that is not zero.

@@ -3,10 +3,9 @@ package store
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"unicode/utf8"
-
-	jsonv2 "github.com/go-json-experiment/json"
 )
 
 // exportText is a text of any bytes. In JSON it is a string if it is UTF-8, and otherwise an exportBytes.

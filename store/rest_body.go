@@ -1,9 +1,8 @@
 package store
 
 import (
+	"encoding/json/jsontext"
 	"io"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/validate"
 )

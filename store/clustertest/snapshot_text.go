@@ -2,24 +2,22 @@ package clustertest
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"net/url"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // encodeSnapshot returns s as JSON. If a text is not UTF-8, it uses the escaped counterpart of the format.
 func encodeSnapshot(s snapshot) ([]byte, error) {
-	text, err := jsonv2.Marshal(&s, jsonv1.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
+	text, err := jsonv2.Marshal(&s, json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
 	if err == nil {
 		return text, nil
 	}
 
 	// An error with another cause occurs again.
 	s.Format += escapedFormatOffset
-	return jsonv2.Marshal(&s, jsonv1.DefaultOptionsV1(), jsonv2.WithMarshalers(jsonv2.MarshalToFunc(writeEscaped)))
+	return jsonv2.Marshal(&s, json.DefaultOptionsV1(), jsonv2.WithMarshalers(jsonv2.MarshalToFunc(writeEscaped)))
 }
 
 // decodeSnapshot is the reverse of encodeSnapshot.
@@ -31,7 +29,7 @@ func decodeSnapshot(text []byte) (snapshot, error) {
 	}
 
 	var unescaped snapshot
-	err = jsonv2.Unmarshal(text, &unescaped, jsonv1.DefaultOptionsV1(), jsonv2.WithUnmarshalers(jsonv2.UnmarshalFunc(readEscaped)))
+	err = jsonv2.Unmarshal(text, &unescaped, json.DefaultOptionsV1(), jsonv2.WithUnmarshalers(jsonv2.UnmarshalFunc(readEscaped)))
 	unescaped.Format -= escapedFormatOffset
 	return unescaped, err
 }

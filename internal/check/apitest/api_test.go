@@ -149,7 +149,7 @@ func (S) MarshalText() ([]byte, error) { return nil, nil }
 }
 
 func TestLeaks(t *testing.T) {
-	lines := []string{"func G() *rapid.Generator[int]", "func H(jsontext.Value)", "func I(int)"}
+	lines := []string{"func G() *rapid.Generator[int]", "func H(*multierror.Error)", "func I(int)"}
 	if got := leaks(lines, false); !slices.Equal(got, lines[:2]) {
 		t.Errorf("production shows %q", got)
 	}

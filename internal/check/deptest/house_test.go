@@ -95,7 +95,7 @@ func panics(tr *tree.Tree) (wrong []string) {
 // leaks finds dependencies in exported declarations, by the name they have in
 // the file. Kits may show rapid, and tables are offered to users of looplab/fsm as its Events.
 func leaks(tr *tree.Tree) (wrong []string) {
-	hidden := []string{looplab, multierror, "github.com/go-json-experiment/json/...", btree}
+	hidden := []string{looplab, multierror, btree}
 	for _, p := range tr.Packages {
 		paths := hidden
 		switch p.Kind() {

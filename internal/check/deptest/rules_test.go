@@ -16,7 +16,7 @@ const ourPath = tree.Module + "/"
 // the same tree without it must pass.
 func TestRulesBite(t *testing.T) {
 	table := map[string][]string{
-		"link":        {jsontext},
+		"link":        {btree},
 		"fsm":         {"link", looplab},
 		"store":       {"link", "fsm"},
 		"cmd":         {ours},
@@ -25,8 +25,8 @@ func TestRulesBite(t *testing.T) {
 		"link/internal/y": {},
 	}
 	clean := map[string]string{
-		"link/a.go": "// Package link is one.\npackage link\n\nimport \"" + jsontext + "\"\n\n" +
-			"type ID string\n\nvar table = map[string]int{}\n\nfunc F() { table := map[int]int{}; table[1] = 2; var d jsontext.Decoder; _ = d }\n",
+		"link/a.go": "// Package link is one.\npackage link\n\nimport \"" + btree + "\"\n\n" +
+			"type ID string\n\nvar table = map[string]int{}\n\nfunc F() { table := map[int]int{}; table[1] = 2; var d btree.PathHint; _ = d }\n",
 		"fsm/machine.go":     "// Package fsm is one.\npackage fsm\n\nimport lab \"" + looplab + "\"\n\ntype M struct{ m *lab.FSM }\n\nfunc MustNew() { panic(1) }\n",
 		"store/clock.go":     "// Package store is one.\npackage store\n\nimport \"time\"\n\nfunc now() time.Time { return time.Now() }\n",
 		"cmd/main.go":        "// Command cmd is one.\npackage main\n\nimport (\n\t\"os\"\n\n\t_ \"" + ourPath + "store\"\n)\n\nfunc main() { os.Exit(1) }\n",
@@ -82,11 +82,11 @@ func TestRulesBite(t *testing.T) {
 		{"assigned an element", "link/b.go", "package link\n\nfunc f() { table[`a`]++ }\n", "variable table"},
 		{"deleted from", "link/b.go", "package link\n\nfunc f() { delete(table, `a`) }\n", "variable table"},
 		{"assigned in a test", "link/b_test.go", "package link\n\nfunc f() { table = nil }\n", "variable table"},
-		{"leak in a signature", "link/b.go", "package link\n\nimport jt \"" + jsontext + "\"\n\nfunc G(v ...*jt.Value) {}\n", "exported declaration"},
+		{"leak in a signature", "link/b.go", "package link\n\nimport bt \"" + btree + "\"\n\nfunc G(v ...*bt.PathHint) {}\n", "exported declaration"},
 		{"leak in a field", "fsm/machine.go", "// Package fsm is one.\npackage fsm\n\nimport \"" + looplab + "\"\n\ntype M struct{ F *fsm.FSM }\n", "exported declaration"},
-		{"leak in an interface", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\ntype I interface{ F(v jsontext.Value) }\n", "exported declaration"},
-		{"leak in a func type", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\ntype H func(d *jsontext.Decoder) error\n", "exported declaration"},
-		{"leak in a variable", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\nvar V jsontext.Value\n", "exported declaration"},
+		{"leak in an interface", "link/b.go", "package link\n\nimport \"" + btree + "\"\n\ntype I interface{ F(v btree.PathHint) }\n", "exported declaration"},
+		{"leak in a func type", "link/b.go", "package link\n\nimport \"" + btree + "\"\n\ntype H func(d *btree.PathHint) error\n", "exported declaration"},
+		{"leak in a variable", "link/b.go", "package link\n\nimport \"" + btree + "\"\n\nvar V btree.PathHint\n", "exported declaration"},
 		{"no package comment", "fsm/machine.go", "package fsm\n\nimport _ \"" + looplab + "\"\n", "no package comment"},
 		{"machine path in code", "link/b.go", "package link\n\nconst dir = \"/home/alice/src\"\n", "path of a machine"},
 		{"machine path in a script", ".ci/run", "cd /home/alice/src\n", "path of a machine"},
@@ -101,7 +101,7 @@ func TestRulesBite(t *testing.T) {
 	for _, tc := range []struct{ name, file, src string }{
 		{"path in a test", "link/b_test.go", "package link\n\nconst dir = \"/home/x\"\n"},
 		{"URL", "link/b.go", "package link\n\nconst u = \"https://example.com/home/page\"\n"},
-		{"unexported field and method", "link/b.go", "package link\n\nimport \"" + jsontext + "\"\n\ntype S struct{ v jsontext.Value }\n\nfunc (s *S) f(jsontext.Value) {}\n"},
+		{"unexported field and method", "link/b.go", "package link\n\nimport \"" + btree + "\"\n\ntype S struct{ v btree.PathHint }\n\nfunc (s *S) f(btree.PathHint) {}\n"},
 		{"log/slog", "link/b.go", imp("log/slog")},
 		{"net/netip", "link/b.go", imp("net/netip")},
 	} {
@@ -115,7 +115,7 @@ func TestRulesBite(t *testing.T) {
 
 func TestHolesOfTheTableAreFound(t *testing.T) {
 	tr := plant(t, map[string]string{
-		"link/a.go":       "package link\n\nimport (\n\t_ \"" + ourPath + "internal/x\"\n\t_ \"" + jsontext + "\"\n)\n",
+		"link/a.go":       "package link\n\nimport (\n\t_ \"" + ourPath + "internal/x\"\n\t_ \"github.com/hashicorp/hcl/v2/hclsyntax\"\n)\n",
 		"link/a_test.go":  "package link\n\nimport _ \"" + rapid + "\"\n",
 		"internal/x/x.go": "package x\n",
 	}, "", "")
@@ -125,20 +125,20 @@ func TestHolesOfTheTableAreFound(t *testing.T) {
 		table map[string][]string
 		want  []string
 	}{
-		{"none", map[string][]string{"link": {"internal/x", jsonv2}, "internal/x": {}}, nil},
+		{"none", map[string][]string{"link": {"internal/x", hcl}, "internal/x": {}}, nil},
 		{
 			"no row",
-			map[string][]string{"link": {"internal/x", jsonv2}},
+			map[string][]string{"link": {"internal/x", hcl}},
 			[]string{"link: may import internal/x, which has no row in the table"},
 		},
 		{
 			"unused arrow",
-			map[string][]string{"link": {"internal/x", jsonv2}, "internal/x": {"link"}},
+			map[string][]string{"link": {"internal/x", hcl}, "internal/x": {"link"}},
 			[]string{"internal/x: does not import link; remove it from the row"},
 		},
 		{
 			"dependency of a test",
-			map[string][]string{"link": {"internal/x", jsonv2, rapid}, "internal/x": {}},
+			map[string][]string{"link": {"internal/x", hcl, rapid}, "internal/x": {}},
 			[]string{"link: does not import pgregory.net/rapid; remove it from the row"},
 		},
 	} {

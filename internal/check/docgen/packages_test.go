@@ -213,7 +213,6 @@ func internalPackages(t *testing.T, _ *tree.Tree) string {
 // purposes says why the root module requires each of its direct dependencies.
 var purposes = map[string]string{
 	"github.com/anishathalye/porcupine":  "checks whether a recorded history is linearizable",
-	"github.com/go-json-experiment/json": "strict JSON with positions, the mirror of `encoding/json/v2`",
 	"github.com/google/go-cmp":           "differences in test failures",
 	"github.com/hashicorp/go-multierror": "a type that callers can get with `errors.As`; no signature has it",
 	"github.com/hashicorp/hcl/v2":        "Terraform's language with positions",

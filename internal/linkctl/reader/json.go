@@ -2,11 +2,10 @@ package reader
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"errors"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"

@@ -2,14 +2,13 @@ package reader
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"iter"
 	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"

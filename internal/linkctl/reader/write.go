@@ -2,14 +2,13 @@ package reader
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/quote"
 	"github.com/clusterlink-go/clusterlink/link"

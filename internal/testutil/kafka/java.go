@@ -40,7 +40,7 @@ func Java(ctx context.Context, args ...string) (*exec.Cmd, error) {
 // findPrograms returns an error if Java is missing, or if Maven is missing and needed.
 func findPrograms() error {
 	if _, err := exec.LookPath("java"); err != nil {
-		return errors.New("kafka: Java is not installed: install a JDK of version 17 or later, such as Debian's package default-jdk-headless")
+		return errors.New("kafka: Java is not installed: install a JDK of version 25 or later, such as Debian's package openjdk-25-jdk-headless")
 	}
 	if _, downloaded, err := jarDirectory(); err != nil || downloaded {
 		return err

@@ -1,5 +1,5 @@
 // Package kafka runs Apache Kafka for tests, benchmarks and examples, on loopback and in a temporary directory. It needs
-// a JDK of version 17 or later, and Maven for the first download.
+// a JDK of version 25 or later, and Maven for the first download.
 package kafka
 
 import (

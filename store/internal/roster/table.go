@@ -1,12 +1,11 @@
 package roster
 
 import (
+	"encoding/json/v2"
 	"hash/fnv"
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
