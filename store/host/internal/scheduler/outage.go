@@ -119,10 +119,11 @@ func (s *Scheduler) planScout(o *outage) {
 			return
 		}
 
-		// An endless attempt need not return, so a scout has also succeeded if it lasts much longer than its failure did.
+		// An endless attempt need not return, so a scout has also succeeded if it lasts much longer than a failure does.
+		// Its last attempt may have worked until the outage began, so the shorter of two counts.
 		scout := first.Value.(*Task)
 		o.scout = scout
-		s.setTimer(&o.timer, time.Second+2*scout.setback.lasted, func() { s.release(o) })
+		s.setTimer(&o.timer, time.Second+2*min(scout.setback.lasted[0], scout.setback.lasted[1]), func() { s.release(o) })
 		s.letGo(scout)
 	})
 }
