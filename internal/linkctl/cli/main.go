@@ -5,6 +5,8 @@ package cli
 import (
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"io"
 	"os"
@@ -136,9 +138,10 @@ func (e *env) print(text string) int {
 	return exitOK
 }
 
-// printJSON writes a value for programs.
+// printJSON writes a value for programs. It streams the text, of which a [json.Encoder] would hold two whole copies.
 func (e *env) printJSON(v any) int {
-	_ = newEncoder(e.out, "").Encode(v) // run reports an error
+	_ = jsonv2.MarshalWrite(e.out, v, json.DefaultOptionsV1(), jsontext.EscapeForHTML(false), jsontext.WithIndent("  ")) // run reports an error
+	fmt.Fprintln(e.out)
 	return exitOK
 }
 
