@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"errors"
 	"flag"
@@ -419,32 +417,13 @@ type jsonDoctor struct {
 	NotRead  []string         `json:"not_read,omitempty"`
 }
 
-// printWay prints a [jsonDoctor]. It encodes the steps one by one, because their text may be far longer than the listing.
+// printWay prints a [jsonDoctor].
 func (e *env) printWay(w *way) {
 	l, states := w.from, doctor.States(w.from)
-	var text bytes.Buffer
-	_ = newEncoder(&text, "").Encode(jsonDoctor{ // can't fail for these types and this writer
+	e.printJSON(jsonDoctor{
 		l.LocalCluster, len(l.Links), w.countMirrors(states), len(l.Configs),
 		append([]doctor.State{}, states...), append([]doctor.Finding{}, w.findings...),
-		[]doctor.Step{},
+		append([]doctor.Step{}, w.steps...),
 		l.Skipped,
 	})
-
-	const member, indent = "\n  \"steps\": [", "    "
-	before, after, _ := strings.Cut(text.String(), member) // no string has a line end
-	out := bufio.NewWriter(e.out)
-	fmt.Fprint(out, before, member)
-
-	steps, separator := newEncoder(&text, indent), "\n"
-	for i := range w.steps {
-		text.Reset()
-		_ = steps.Encode(&w.steps[i])
-		fmt.Fprintf(out, "%s%s%s", separator, indent, bytes.TrimSpace(text.Bytes()))
-		separator = ",\n"
-	}
-	if len(w.steps) > 0 {
-		fmt.Fprint(out, "\n  ")
-	}
-	fmt.Fprint(out, after)
-	_ = out.Flush() // run reports an error
 }

@@ -145,14 +145,6 @@ func (e *env) printJSON(v any) int {
 	return exitOK
 }
 
-// newEncoder returns an encoder for the output. Each line of a value but the first begins with the prefix.
-func newEncoder(w io.Writer, prefix string) *json.Encoder {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent(prefix, "  ")
-	return enc
-}
-
 // isTerminal reports whether w is a terminal that should get colours.
 func isTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
