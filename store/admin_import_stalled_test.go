@@ -5,10 +5,10 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -23,7 +23,7 @@ func (r *workRig) exportOfTopics() string {
 }
 
 func TestTickUndoesAnImportThatHasStalled(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
 		ticking := r.open(r.store, store.Options{})
 		crashing := r.open(failingAfter(r.store, 2, errNoRoute), store.Options{})

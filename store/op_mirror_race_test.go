@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -46,7 +46,7 @@ func (l *lockedTopics) produce(c *store.Cluster, topic string) bool {
 
 // Whenever a producer arrives during the creation of a mirror topic, exactly one of them succeeds.
 func TestCreateRace(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		topics := newLockedTopics(2 * time.Millisecond)
 		changed := func(ctx context.Context, e store.WatchEvent) { _, _ = topics.Topic(ctx, e.Topic) }
 		s := newBatchScene(t, 0, store.Options{Topics: topics, Changed: changed})
@@ -79,7 +79,7 @@ func TestCreateRace(t *testing.T) {
 }
 
 func TestPollingDoesNotPreventACreation(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{Topics: newLockedTopics(50 * time.Millisecond)})
 		var creator sync.WaitGroup
 		defer creator.Wait()
@@ -101,7 +101,7 @@ func TestPollingDoesNotPreventACreation(t *testing.T) {
 }
 
 func TestProducerIsRefusedWhileACreationHangs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{Topics: newLockedTopics(0)})
 		s.backend.replaceTopicCommits(hangingCommit)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -139,7 +139,7 @@ func TestTopicsMayCallFindMirror(t *testing.T) {
 		"without its context": {func(context.Context) context.Context { return context.Background() }, 100 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				var cluster *store.Cluster
 				cluster = withSlowPeer(t, 0, topicsFunc(func(ctx context.Context, name string) (store.TopicInfo, error) {
 					_, err := cluster.FindMirror(c.context(ctx), name)
@@ -185,7 +185,7 @@ func TestClientsOfAComingMirror(t *testing.T) {
 	producerWins := 0
 	const rounds = 120
 	for round := range rounds {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			topics := newLockedTopics(time.Duration(round%4) * 5 * time.Millisecond)
 			c := withSlowPeer(t, 40*time.Millisecond, topics)
 

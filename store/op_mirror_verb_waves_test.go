@@ -7,11 +7,11 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -102,7 +102,7 @@ func TestRequestForManyTopicsFitsItsTransport(t *testing.T) {
 	} {
 		for _, verb := range []link.Verb{link.ReverseAndStart, link.TruncateAndRestore} {
 			t.Run(name+"/"+string(verb), func(t *testing.T) {
-				bubble.Test(t, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
 					peer := &distantPeer{Peer: fake.Peer{ID: new("b")}, transport: c.transport}
 					peer.LinkHalf = &store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
 					peer.Topic = &store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: fsm.Regular}
@@ -136,7 +136,7 @@ func TestRequestForManyTopicsFitsItsTransport(t *testing.T) {
 }
 
 func TestAHostAsksAboutTopicsConcurrentlyWithoutBatches(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		peer := &distantPeer{Peer: fake.Peer{ID: new("b")}, transport: transport{trip: time.Second}}
 		peer.LinkHalf = &store.Half{ID: link.ID{1}, Mode: link.ModeBidirectional, RemoteClusterID: "a"}
 		peer.Topic = &store.PeerTopic{LinkID: link.ID{1}, Exists: true, Readable: true, Status: link.MirrorStopped, Sequence: 1, HighSequence: 1}

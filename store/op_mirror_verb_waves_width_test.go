@@ -4,9 +4,9 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
 )
 
@@ -29,7 +29,7 @@ func TestWidthOfTheNextWave(t *testing.T) {
 		"it only doubles after a failure":     {[]wave{{time.Second, 16, 4}, {time.Second, 6, 0}}, 12},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := newWaves(10 * time.Second)
 				for _, next := range c.waves {
 					verbs := make([]*topicVerb, next.calls)

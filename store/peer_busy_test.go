@@ -5,17 +5,17 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
 // To store all fences would last 12 seconds or more.
 func TestFloodOfFencesIsAnsweredInTime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := &batchScene{t: t, backend: newBatchBackend()}
 		s.cluster = s.open(s.backend, store.Options{Host: "host-1", MaxBatch: 1})
 		l, err := s.cluster.CreateLink(t.Context(), "L", fromB("link.mode", "BIDIRECTIONAL"), nil)

@@ -15,7 +15,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -42,7 +41,7 @@ var scriptedLinkID = link.ID{1}
 func runScripted(t *testing.T, name string, run func(*testing.T, *scripted)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			s := &scripted{t: t, backend: faultkv.NewLeaser(newBackend()), peer: fake.Peer{
 				ID:       new("b"),
 				LinkHalf: &store.Half{ID: scriptedLinkID, Mode: link.ModeBidirectional, RemoteClusterID: "a"},

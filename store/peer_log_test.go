@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -77,7 +77,7 @@ func (p *probing) wantLines(want ...string) {
 }
 
 func TestNoRecoveryIsLoggedWhileTheOtherStoreIsDown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := newProbing(t)
 		p.otherStore.Fail(faultkv.Requests, errNoRoute)
 		for range 3 {
@@ -94,7 +94,7 @@ func TestNoRecoveryIsLoggedWhileTheOtherStoreIsDown(t *testing.T) {
 }
 
 func TestAProbeThatEndsBeforePeerTimeoutIsLogged(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := newProbing(t)
 		p.silenceOtherStore()
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
@@ -105,7 +105,7 @@ func TestAProbeThatEndsBeforePeerTimeoutIsLogged(t *testing.T) {
 }
 
 func TestALateTimeoutIsNoNewOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := newProbing(t)
 		p.silenceOtherStore()
 		p.probe(t.Context())
@@ -123,7 +123,7 @@ func TestALateTimeoutIsNoNewOutage(t *testing.T) {
 }
 
 func TestOnlyItsRepetitionEndsAFailedRequest(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := newProbing(t)
 		p.otherStore.Fail(faultkv.Requests, errNoRoute)
 		for range 2 {

@@ -7,10 +7,10 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -145,7 +145,7 @@ func TestALinkWithoutAnIDNeedsNoNewKey(t *testing.T) {
 }
 
 func TestALearnedClusterIsStoredLikeANamedOne(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var records [2][]byte
 		for i, named := range []string{"", "b"} {
 			b := newBlind(t, nil, named)

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -101,7 +101,7 @@ func TestSilentPeer(t *testing.T) {
 		"quick, but not quick enough": {delay: time.Second, timeout: time.Millisecond, deadline: never, want: link.LinkUnavailable},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c, peer := linkedToMute(t, store.Options{PeerTimeout: row.timeout})
 				peer.mute, peer.delay = row.mute, row.delay
 
@@ -142,7 +142,7 @@ func TestSilentPeerIsUnreachableForOperations(t *testing.T) {
 		},
 	} {
 		t.Run(mute, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c, peer := linkedToMute(t, store.Options{})
 				peer.mute = mute
 				err := call(c)
@@ -154,7 +154,7 @@ func TestSilentPeerIsUnreachableForOperations(t *testing.T) {
 }
 
 func TestRequestWaitsOnceForASilentPeer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c, peer := linkedToMute(t, store.Options{})
 		peer.mute = "Half"
 
@@ -184,7 +184,7 @@ func TestDeliverAfterAChangeOfTheMirror(t *testing.T) {
 		}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c, peer := linkedToMute(t, store.Options{Host: "a"})
 				peer.onInbound = func() { matches(t, row.change(c), nil) }
 				matches(t, second(c.AlterMirror(t.Context(), "L", "T0", link.ReverseAndStart, nil)), nil)

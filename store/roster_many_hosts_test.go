@@ -7,10 +7,10 @@ import (
 	"math/rand/v2"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -20,7 +20,7 @@ import (
 
 // Handing out many short Works takes long, and the others hear of the host meanwhile.
 func TestManyShortBodies(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, testsize.Of(3000, 10_000), memstore.New(nil))
 		s.body = func(string, *seam.Work) { time.Sleep(time.Millisecond) }
 		ctx, cancel := context.WithCancel(t.Context())
@@ -38,7 +38,7 @@ func TestManyShortBodies(t *testing.T) {
 
 // If there is no time to stop all work one by one, an error stops the rest at once.
 func TestManyStops(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, 1000, memstore.New(nil))
 		s.body = func(_ string, w *seam.Work) {
 			if w.Stop {
@@ -71,7 +71,7 @@ func TestEveryHostHasWork(t *testing.T) {
 			continue
 		}
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := newSite(t, 400, memstore.New(nil))
 				ctx, cancel := context.WithCancel(t.Context())
 				for i := range n {
@@ -93,7 +93,7 @@ func TestEveryHostHasWork(t *testing.T) {
 // The terms of a topic grow although its link is deleted and made anew, so that an embedding broker
 // can refuse a lower one.
 func TestTermsGrow(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, 1, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
 		var mu sync.Mutex
@@ -137,7 +137,7 @@ func TestTwoHostsWithOneName(t *testing.T) {
 	both := 0
 	const starts = 60
 	for seed := range uint64(starts) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			s := newSite(t, 4, memstore.New(nil))
 			ctx, cancel := context.WithCancel(t.Context())
 			r := rand.New(rand.NewPCG(seed, 1))

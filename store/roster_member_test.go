@@ -8,10 +8,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -166,7 +166,7 @@ func (s *site) doubles(d time.Duration) (long time.Duration, most int) {
 
 // A heartbeat whose answer is lost does not count from when the host reads it.
 func TestHostWithALostAnswer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, 32, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
 		net := newLine(s.b)
@@ -199,7 +199,7 @@ func TestHostWithALostAnswer(t *testing.T) {
 func TestBackendThatGivesUpLate(t *testing.T) {
 	for _, giveUp := range []time.Duration{0, 500 * time.Millisecond, 1000 * time.Millisecond, 1500 * time.Millisecond, 1700 * time.Millisecond, 1900 * time.Millisecond, 2000 * time.Millisecond} {
 		t.Run(giveUp.String(), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := newSite(t, 32, memstore.New(nil))
 				ctx, cancel := context.WithCancel(t.Context())
 				net := newLine(s.b)
@@ -231,7 +231,7 @@ func TestBackendThatGivesUpLate(t *testing.T) {
 
 // A host whose store falls silent while it changes the roster stops in time.
 func TestRosterWriteHangs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, 32, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
 		net := newLine(s.b)
@@ -260,7 +260,7 @@ func TestRosterWriteHangs(t *testing.T) {
 
 // A host that slept for longer than the history is kept works again.
 func TestHostMissesChanges(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, 32, memstore.New(&memstore.Options{MaxHistory: 60}))
 		ctx, cancel := context.WithCancel(t.Context())
 		net := newLine(s.b)
@@ -289,7 +289,7 @@ func TestHostMissesChanges(t *testing.T) {
 
 // A host runs on while the store is restored from a backup, and its duties are due.
 func TestStoreIsRestored(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, 8, memstore.New(nil))
 		ctx, cancel := context.WithCancel(t.Context())
 		net := newLine(s.b)

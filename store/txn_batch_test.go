@@ -18,7 +18,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -211,7 +210,7 @@ func TestFailoverOfAll(t *testing.T) {
 	}
 	for name, maxBatch := range withAndWithoutBatches {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := newBatchScene(t, n, store.Options{Host: "a", MaxBatch: maxBatch})
 				s.failOver()
 				s.backend.setLatency(time.Millisecond)
@@ -260,7 +259,7 @@ func TestBatchesNeedNoHost(t *testing.T) {
 }
 
 func TestConcurrentReportsShareRequests(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 500, store.Options{})
 		duties := s.failOver()
 		s.backend.setLatency(time.Millisecond)
@@ -277,7 +276,7 @@ func TestConcurrentReportsShareRequests(t *testing.T) {
 }
 
 func TestProcessesCompeteForCounters(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 600, store.Options{MaxBatch: 2})
 		duties := s.failOver()
 		s.backend.setLatency(time.Millisecond)
@@ -325,7 +324,7 @@ func TestEndlessConflictsAreNotOvertaking(t *testing.T) {
 }
 
 func TestOnlyOneOfTwoReportsCounts(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 100, store.Options{})
 		duties := s.failOver()
 		s.backend.setLatency(time.Millisecond)
@@ -348,7 +347,7 @@ func TestCancelledReportsAreTruthful(t *testing.T) {
 	}{"quick store": {10 * time.Millisecond, 0}, "slow store": {time.Second, 0}, "one by one": {10 * time.Millisecond, 1}} {
 		latency := row.latency
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := newBatchScene(t, 400, store.Options{MaxBatch: row.maxBatch})
 				duties := s.failOver()
 				s.backend.setLatency(latency)
@@ -387,7 +386,7 @@ func TestCancelledReportsAreTruthful(t *testing.T) {
 }
 
 func TestBatchEndsWithItsLastCaller(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 200, store.Options{})
 		duties := s.failOver()
 		var hanging atomic.Int64
@@ -415,7 +414,7 @@ func TestBatchEndsWithItsLastCaller(t *testing.T) {
 }
 
 func TestAmbiguousBatchIsUnknownToAllItsReports(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 200, store.Options{})
 		duties := s.failOver()
 		s.backend.setLatency(time.Millisecond)
@@ -443,7 +442,7 @@ func TestAmbiguousBatchIsUnknownToAllItsReports(t *testing.T) {
 
 // A read that waits is not answered by a request that was sent before it began.
 func TestSharedReadsSeeEarlierCommits(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{})
 		direct := s.open(s.backend.Inner(), store.Options{})
 		s.backend.setLatency(10 * time.Millisecond)
@@ -593,7 +592,7 @@ func TestCancelledRequestReportsWhatWasCommitted(t *testing.T) {
 }
 
 func TestLimitHoldsForConcurrentCreations(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newBatchScene(t, 0, store.Options{Limits: store.Limits{Mirrors: 10}})
 		s.backend.setLatency(time.Millisecond)
 

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 )
 
 // blockedQueue is a queue with a limit of two, whose requests last until the test ends them.
@@ -23,7 +21,7 @@ type blockedQueue struct {
 func runQueue(t *testing.T, name string, run func(*testing.T, *blockedQueue)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			q := &blockedQueue{t: t, end: make(chan struct{}), requests: make(chan int, 1000), lateItems: make(chan int, 1000)}
 			q.limit = 2
 			q.late = func(item int) { q.lateItems <- item }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,7 +14,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -75,7 +75,7 @@ func TestChangedIsTheWatch(t *testing.T) {
 func TestChangedGetsWhatCallsWithDeadlinesHaveStored(t *testing.T) {
 	for name, maxBatch := range map[string]int{"in batches": 0, "one by one": 1} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				var drained atomic.Int64
 				s := newBatchScene(t, 200, store.Options{MaxBatch: maxBatch, Changed: func(_ context.Context, e store.WatchEvent) {
 					if e.Name == string(fsm.EventDrained) {

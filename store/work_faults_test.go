@@ -17,7 +17,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -31,7 +30,7 @@ var errNoRoute = errors.New("no route")
 func withAndWithoutLeases(t *testing.T, test func(t *testing.T, r *workRig)) {
 	for name, leases := range map[string]bool{"leases": true, "heartbeats": false} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				test(t, &workRig{t: t, store: memstore.New(nil), leases: leases})
 			})
 		})
@@ -327,7 +326,7 @@ func TestWorkWaitsForAKey(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := &workRig{t: t, store: memstore.New(nil)}
 				keys := &keyService{current: "1"}
 				host := r.open(r.store, store.Options{Host: "a", Keyring: keys})
@@ -574,7 +573,7 @@ func TestBlockedLoop(t *testing.T) {
 }
 
 func TestIdleHostsWriteNothing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil), leases: true}
 		b := r.connect()
 		r.fill(r.open(b, store.Options{Host: "api"}), 20)
@@ -640,7 +639,7 @@ func TestANamelessProcessAssumesNoFence(t *testing.T) {
 }
 
 func TestWorkWithSimulatedWatch(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
 		b := r.connect()
 		c := r.open(b, store.Options{Host: "a"})
@@ -724,7 +723,7 @@ func TestMissedPauseYieldsDutiesAgain(t *testing.T) {
 }
 
 func TestWatchThatStopsInATransactionIsNoticed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
 		b := faultkv.New(r.store)
 		c := r.open(b, store.Options{Host: "a", MaxBatch: 2})

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -98,7 +98,7 @@ func (p bothEnds) openWith(t *testing.T, topics map[string]store.Topics) {
 func TestHostRepeatsWhatFails(t *testing.T) {
 	for _, always := range []bool{true, false} {
 		t.Run(fmt.Sprint("repeats Deliver always ", always), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { reverse(t, always) })
+			synctest.Test(t, func(t *testing.T) { reverse(t, always) })
 		})
 	}
 }
@@ -162,7 +162,7 @@ func do(ctx context.Context, c *store.Cluster, d store.Duty) error {
 
 // A host that was overtaken changes nothing in the store, whatever it calls.
 func TestOvertakenHostWrites(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p, log := bothEnds{}, &fake.Topics{}
 		p.openWith(t, map[string]store.Topics{"east": log})
 		log.Exists = true

@@ -5,11 +5,11 @@ import (
 	"context"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -19,7 +19,7 @@ import (
 
 // The roster of a backup names processes that have ended long ago. They must not pass for later ones.
 func TestHostsOutlastABackupWithEarlierProcesses(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil)}
 		write := func(s *memstore.Store, times int) {
 			for range times {
@@ -133,7 +133,7 @@ func TestHostThatHangsInAWatchLosesItsWork(t *testing.T) {
 }
 
 func TestManyHostsOnASlowStoreEvictADeadOne(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &workRig{t: t, store: memstore.New(nil), leases: true}
 		r.fill(r.open(r.store, store.Options{}), 100)
 		b, cutOff := r.connect(), r.connect()

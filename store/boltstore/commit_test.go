@@ -13,7 +13,6 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -121,7 +120,7 @@ func TestGroupCommit(t *testing.T) {
 func TestBusyWritersShareEachSync(t *testing.T) {
 	for _, writers := range []int{2, 3, 64} {
 		t.Run(fmt.Sprint(writers, " writers"), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := openNew(t, boltstore.NoSync())
 				syncs := 0
 				s.OnCommit(func(tx *bbolt.Tx) error {
@@ -153,7 +152,7 @@ func TestBusyWritersShareEachSync(t *testing.T) {
 
 // After a sync that hung, a commit waits only a moment for a writer that does not come back.
 func TestWaitForOtherWritersIsBounded(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := openNew(t, boltstore.NoSync())
 		g := newGate()
 		s.OnCommit(g.before)
@@ -185,7 +184,7 @@ func TestOneStoreInAndOutsideBubbles(t *testing.T) {
 	}
 	for range 100 {
 		write(t)
-		bubble.Test(t, write)
+		synctest.Test(t, write)
 	}
 }
 

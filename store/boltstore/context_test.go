@@ -10,7 +10,6 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -52,7 +51,7 @@ func TestContextInFlight(t *testing.T) {
 
 // A caller leaves although its own sync blocks, but Close waits for that sync.
 func TestLoneCommitEndsWithItsContext(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "store")
 		s, err := boltstore.Open(path, nil)
 		if err != nil {
@@ -94,7 +93,7 @@ func TestLoneCommitEndsWithItsContext(t *testing.T) {
 }
 
 func TestCommitThatIsCanceledInAQuickSyncHasItsResult(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := openNew(t, nil)
 		ctx, cancel := context.WithCancel(t.Context())
 		s.OnCommit(func(tx *bbolt.Tx) error {

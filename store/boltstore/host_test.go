@@ -6,11 +6,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.etcd.io/bbolt"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -27,7 +27,7 @@ func (idleServer) Tasks() *host.Tasks {
 func TestAFailedSyncFailsLiveness(t *testing.T) {
 	for name, runsBefore := range map[string]time.Duration{"while the host joins": 0, "of a request": 5 * time.Second} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := openNew(t, nil)
 				var failsOnce atomic.Bool
 				s.OnCommit(func(tx *bbolt.Tx) error {

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -39,7 +39,7 @@ func TestChangesAreNotBackdated(t *testing.T) {
 		"Fault":       func(w *clustertest.T) { w.Fault(clustertest.Fault{On: clustertest.Match{What: "fetch"}, Count: -1}) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := anHourLater(t)
 				change(w)
 				w.Alter("west", "dr", "orders", link.Failover)
@@ -53,7 +53,7 @@ func TestChangesAreNotBackdated(t *testing.T) {
 }
 
 func TestConcurrentReadersCatchUpOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := anHourLater(t)
 		var readers sync.WaitGroup
 		for range 4 {
@@ -68,7 +68,7 @@ func TestConcurrentReadersCatchUpOnce(t *testing.T) {
 }
 
 func TestCatchingUpIsNoRead(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := anHourLater(t)
 		w.SetPace(clustertest.Pace{Clock: time.Now, Reads: 1})
 		time.Sleep(time.Second)
@@ -166,7 +166,7 @@ func TestFetchMaxIsARateUnderAClock(t *testing.T) {
 		"no limit":                  {0, time.Millisecond, time.Millisecond, false, 1000},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := clustertest.NewT(t, "east", "west")
 				if c.kafkaLogs {
 					w.UseKafkaLogs()
@@ -199,7 +199,7 @@ func TestFetchMaxIsARateUnderAClock(t *testing.T) {
 
 func TestAReversalBehindABacklogDoesNotDependOnPolling(t *testing.T) {
 	for _, poll := range []time.Duration{time.Minute, 5 * time.Second, time.Second} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			w := anHourLater(t)
 			w.SetFetchMax(10_000)
 			w.Produce("east", "orders", 100_000)
@@ -236,7 +236,7 @@ func TestRecordsGetTheTimeOfTheClock(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := clustertest.NewT(t, "east", "west")
 				w.SetPace(clustertest.Pace{Clock: time.Now})
 				write := func(records int) { w.Produce("east", "orders", records) }
@@ -273,7 +273,7 @@ func TestRecordsGetTheTimeOfTheClock(t *testing.T) {
 }
 
 func TestACallbackHasTheTimeOfItsRound(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := anHourLater(t)
 		began := w.Now()
 		var seen time.Time

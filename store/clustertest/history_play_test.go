@@ -9,9 +9,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -159,7 +159,7 @@ func TestAFaultAffectsTheRequestsThatNoMoveFails(t *testing.T) {
 }
 
 func TestConcurrentClientsShareAHistory(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := worldForMoves(t, "BIDIRECTIONAL")
 		w.SetPace(clustertest.Pace{Clock: time.Now})
 		w.Play(slices.Repeat(clustertest.History{

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -176,7 +176,7 @@ func TestFenceReportedTooEarly(t *testing.T) {
 
 // The loops of hosts end with the test, also where time is that of package synctest.
 func TestHostsInABubble(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := clustertest.NewT(t)
 		for _, id := range []string{"east", "west"} {
 			w.AddCluster(id, &clustertest.ClusterOptions{Store: store.Options{Host: "h"}})

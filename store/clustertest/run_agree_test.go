@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -56,7 +55,7 @@ func TestLogsAgreeWithRun(t *testing.T) {
 
 	seen := &sync.Map{}
 	for done := 0; done < count; done += atOnce {
-		bubble.Test(t, func(t *testing.T) { playDuels(t, *firstHistory+done, min(atOnce, count-done), seen) })
+		synctest.Test(t, func(t *testing.T) { playDuels(t, *firstHistory+done, min(atOnce, count-done), seen) })
 	}
 	if count < enough || *firstHistory != 0 {
 		return

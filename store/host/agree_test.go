@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -193,7 +192,7 @@ func TestMain(m *testing.M) {
 func TestRunAgreesWithTheSimulator(t *testing.T) {
 	testsize.Checks(t, 1)
 	testsize.Soak(t, 30)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		system := &servers{t: t}
 		servertest.Run(t, system, &servertest.Options{Configs: shortPeriods, LastKnownLags: true})
 	})
@@ -205,7 +204,7 @@ func TestPausedHalfAgreesWithTheSimulator(t *testing.T) {
 		`{"name":"cluster.link.paused","value":"true"},{"name":"link.mode","value":"BIDIRECTIONAL"},{"name":"bootstrap.servers","value":"west.example.com:9092"}]}}
 {"method":"GET","path":"/clusters/east/links/L?include_tasks=true"}
 `
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		if err := servertest.Replay(t.Context(), &servers{t: t}, strings.NewReader(calls), nil); err != nil {
 			t.Error(err)
 		}
@@ -225,7 +224,7 @@ func TestAutoCreateAfterAChangedPrefixAgreesWithTheSimulator(t *testing.T) {
 {"method":"POST","path":"/clusters/east/topics","body":{"partitions_count":2,"topic_name":"q-T"}}
 {"method":"GET","path":"/clusters/west/links/L?include_tasks=true"}
 `
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		if err := servertest.Replay(t.Context(), &servers{t: t}, strings.NewReader(calls), &servertest.Options{LastKnownLags: true}); err != nil {
 			t.Error(err)
 		}
@@ -240,7 +239,7 @@ func TestMirrorTopicOfAPausedLinkAgreesWithTheSimulator(t *testing.T) {
 {"method":"POST","path":"/clusters/west/links/L/mirrors","body":{"configs":[{"name":"segment.ms","value":"3600000"}],"source_topic_name":"T"}}
 {"method":"PUT","path":"/clusters/west/links/L/configs/cluster.link.paused","body":{"value":"false"}}
 `
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		if err := servertest.Replay(t.Context(), &servers{t: t}, strings.NewReader(calls), &servertest.Options{LastKnownLags: true}); err != nil {
 			t.Error(err)
 		}

@@ -3,14 +3,14 @@ package host
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
 
 func TestARepeatedCallKeepsItsAgeAmongRunningOnes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var all calls
 		began, isAppend := time.Now(), func(c *call) bool { return c.name == "Append" }
 		givenUp := []*call{all.begin(callKey{name: "Append"}), all.begin(callKey{name: "Trim"})}

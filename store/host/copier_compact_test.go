@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -172,7 +172,7 @@ func TestCleaningsAreSkippedWhileTheSourceIsDown(t *testing.T) {
 }
 
 func TestAFailoverDoesNotWaitForACleaning(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCleaning(t)
 		c.hang.Store(newHang(t, false))
 		c.copy("k=3")
@@ -187,7 +187,7 @@ func TestAFailoverDoesNotWaitForACleaning(t *testing.T) {
 }
 
 func TestAnUnavailableLinkKeepsTheGuardUntilAFailover(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCleaning(t)
 		c.isRefused.Store(true)
 		c.copy("k=3")
@@ -202,7 +202,7 @@ func TestAnUnavailableLinkKeepsTheGuardUntilAFailover(t *testing.T) {
 }
 
 func TestTheGuardOfTheCleanerOutlastsAnOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCleaning(t, "availability.check.ms", "10000")
 		c.east.setTombstones("t", 0)
 		c.copy("j=1", "j=2")
@@ -224,7 +224,7 @@ func TestTheGuardOfTheCleanerOutlastsAnOutage(t *testing.T) {
 
 // The end of an outage is stored before the host opens a new feed. Without a running host, that state lasts.
 func TestAnActiveTopicKeepsItsGuardUntilTheCopyingBeginsAgain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCleaning(t)
 		c.east.setTombstones("t", 0)
 		c.copy("j=1", "j=2")

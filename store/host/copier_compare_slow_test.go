@@ -5,9 +5,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -67,7 +67,7 @@ func TestASlowComparisonEnds(t *testing.T) {
 			continue
 		}
 		t.Run("restart with a "+name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				var slow readDelays
 				east, west := newSlowlyCompared(t, func(_, west *copying) { slow.install(west) })
 				west.stop()
@@ -79,7 +79,7 @@ func TestASlowComparisonEnds(t *testing.T) {
 		})
 
 		t.Run("restore with a "+name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				var slow readDelays
 				east, west := newSlowlyCompared(t, func(east, _ *copying) { slow.install(east) })
 				west.alter(link.Failover, "t")
@@ -95,7 +95,7 @@ func TestASlowComparisonEnds(t *testing.T) {
 
 // The source gets another record at an offset that is compared already, while later offsets are not.
 func TestAComparisonForgetsItsProgressInAnotherTerm(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var slow readDelays
 		east, west := newSlowlyCompared(t, func(_, west *copying) { slow.install(west) })
 		west.stop()
@@ -112,7 +112,7 @@ func TestAComparisonForgetsItsProgressInAnotherTerm(t *testing.T) {
 }
 
 func TestAComparisonThatCannotAdvanceNamesItsLimit(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var slow readDelays
 		_, west := newSlowlyCompared(t, func(_, west *copying) { slow.install(west) })
 		west.stop()

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/tasksync"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -42,7 +42,7 @@ func TestWhenAFetchDescribesItsSourceAgain(t *testing.T) {
 		"a partition fails":          {true, feedStatus{problem: errOutdated}, 500 * time.Millisecond},
 		"a partition has no leader":  {true, feedStatus{lacksLeader: true}, 500 * time.Millisecond},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			k, _ := newCopyCall(t, fsm.Fetch, 1, 0, 0)
 			k.hasChecked, k.hasAppended = c.hasChecked, true
 			k.feed.copy.askedAt = k.feed.reader.now() + moment(30*time.Millisecond)

@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -29,7 +28,7 @@ func quietTopics(tb testing.TB, n int) (east, west *copying, topics []string) {
 
 func TestIdleTopicsCostByTime(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const records = 200
 		east, west, topics := quietTopics(t, testsize.Of(500, 2000))
 		east.produce("unmirrored", 0)
@@ -63,7 +62,7 @@ func TestIdleTopicsCostByTime(t *testing.T) {
 }
 
 func TestProducersShareATopicButStarveNoFence(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const producers = 8
 		east, west := newMirrored(t, nil)
 		east.restart()
@@ -114,7 +113,7 @@ func TestProducersShareATopicButStarveNoFence(t *testing.T) {
 }
 
 func TestASharedWriteCreatesNoTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		write := func() error { return west.WriteShared(t.Context(), "t", func() error { return errBadDisk }) }
 		if err := write(); !errors.Is(err, host.ErrNoTopic) {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -88,7 +88,7 @@ func TestPromotionOfACompactedTopicWaitsWhileEachReadHasAGap(t *testing.T) {
 
 // The source can't tell the markers from compacted records, so each read has a gap.
 func TestPromotionOfAnUncompactedTopicEndsBesideATransactionalProducer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var isProducing atomic.Bool
 		east, west := newMirrored(t, func(east, west *copying) {
 			west.line.delay = 50 * time.Millisecond
@@ -142,7 +142,7 @@ func TestVerbsOfManyTopicsEndWithSlowReads(t *testing.T) {
 }
 
 func TestAnOutrunPromotionKeepsItsReasonDuringSlowReads(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west, _ := promoteBesideCleaner(t, "k=", 1_000_000)
 		west.other.setHook(func(ctx context.Context, method, _ string) error {
 			return wait(ctx, map[string]time.Duration{"Read": 8 * time.Second}[method])

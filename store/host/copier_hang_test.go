@@ -9,9 +9,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -240,7 +240,7 @@ func TestALateAnswerDoesNotEndTheAlarmOfAVerb(t *testing.T) {
 }
 
 func TestAFenceNamesAProducerThatHangs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		h := newHang(t, true)
 		go east.WriteShared(t.Context(), "t", func() error { return h.wait(t.Context()) })
@@ -352,7 +352,7 @@ func TestTopicsThatHangHoldUpNoOther(t *testing.T) {
 }
 
 func TestAPanicOfTheSourcesLogIsTheReasonOfItsTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		time.Sleep(5 * time.Second)
 		east.setHook(func(context.Context, string, string) error { panic(errBadDisk) })
@@ -362,7 +362,7 @@ func TestAPanicOfTheSourcesLogIsTheReasonOfItsTopic(t *testing.T) {
 }
 
 func TestAVerbDoesNotRepeatADescriptionThatIgnoresItsTimeout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var h atomic.Pointer[hang]
 		_, west := newMirrored(t, func(_, west *copying) {
 			west.line.onDescribe = func(ctx context.Context, r host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
@@ -385,7 +385,7 @@ func TestAVerbDoesNotRepeatADescriptionThatIgnoresItsTimeout(t *testing.T) {
 }
 
 func TestARestoreNamesAQuestionAboutGroupsThatHangs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		west.alter(link.Failover, "t")
 		settle()

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
@@ -94,7 +94,7 @@ func TestPartitionsShareAnAppend(t *testing.T) {
 }
 
 func TestAPartitionOfASharedAppendFailsAlone(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west, log := newMultiLog(t, 100, "replica.fetch.max.bytes", "1000")
 		log.failsFirst.Store(true)
 		west.alter(link.Resume, "t")
@@ -110,7 +110,7 @@ func TestAPartitionOfASharedAppendFailsAlone(t *testing.T) {
 }
 
 func TestTooFewResultsOfASharedAppendAreShown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west, log := newMultiLog(t, 100)
 		log.omitsResults.Store(true)
 		west.alter(link.Resume, "t")

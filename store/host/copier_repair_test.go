@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -128,7 +128,7 @@ func failingIn(method string) logHook {
 }
 
 func TestOnlyAMirrorTopicNeedsItsRepairSaved(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		east.restart()
 		west.stop()
@@ -217,7 +217,7 @@ func TestWhatEndsAMirrorTopicWithoutALog(t *testing.T) {
 
 // West reads only committed records, so its log lacks the markers. North mirrors west, and pauses for long.
 func TestMarkersAreNoSuspectedLossDownAChain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, func(_, west *copying) {
 			west.logs.Describe = func(_ *fakeplane.Topic, info *store.TopicInfo) { info.TombstoneRetention = 20 * time.Second }
 			west.line.onRead = func(_ context.Context, _ host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
@@ -254,7 +254,7 @@ func TestMarkersAreNoSuspectedLossDownAChain(t *testing.T) {
 }
 
 func TestALagFromBeforeARepairIsNotShown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newMirrored(t, func(_, west *copying) { west.line.delay = 2 * time.Second })
 		time.Sleep(30 * time.Second)
 		west.wantShown("", 0, true)

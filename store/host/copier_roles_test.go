@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -135,7 +135,7 @@ func TestAFailoverEndsCopiedTransactionsAndLowersOffsets(t *testing.T) {
 }
 
 func TestAMirrorTopicIsCreatedOnceWithItsConfigs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var log *countingLog
 		east, west := newCopying(t, func(_, west *copying) { log = west.countCalls() })
 		east.produce("t", 0, "a")
@@ -155,7 +155,7 @@ func TestAMirrorTopicIsCreatedOnceWithItsConfigs(t *testing.T) {
 }
 
 func TestALogWithoutStableOffsetsCanBeReversed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, func(east, _ *copying) {
 			east.logs.Describe = func(_ *fakeplane.Topic, info *store.TopicInfo) { info.StableOffsets = nil }
 		})
@@ -207,7 +207,7 @@ func TestOwnRetentionRestsDuringAVerbAndAfterAFailure(t *testing.T) {
 }
 
 func TestATaskDoesNotCreateAMirrorTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "a")
 		west.stop()
@@ -219,7 +219,7 @@ func TestATaskDoesNotCreateAMirrorTopic(t *testing.T) {
 }
 
 func TestProducersOfANewTopicGoOnWhileTheStoreIsDown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var backend *faultkv.Backend
 		east, _ := newCopying(t, func(east, _ *copying) {
 			backend = faultkv.New(east.backend)
@@ -233,7 +233,7 @@ func TestProducersOfANewTopicGoOnWhileTheStoreIsDown(t *testing.T) {
 }
 
 func TestADeletedMirrorTopicLeavesItsNameToProducers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newMirrored(t, nil)
 		west.must(west.Delete(t.Context(), "t", west.edit("t", (*fakeplane.Topic).Delete)))
 		west.produce("t", 0, "own")
@@ -244,7 +244,7 @@ func TestADeletedMirrorTopicLeavesItsNameToProducers(t *testing.T) {
 }
 
 func TestAnIdleMirrorTopicCopiesAgainAtOnceAfterARepair(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newMirrored(t, nil)
 		time.Sleep(time.Minute)
 		west.must(west.Repair(t.Context(), "t", west.edit("t", func(t *fakeplane.Topic) { t.Partitions[0].Cut(0) })))
@@ -253,7 +253,7 @@ func TestAnIdleMirrorTopicCopiesAgainAtOnceAfterARepair(t *testing.T) {
 }
 
 func TestAFormerSourceBetweenCopiersGetsNoWarningAboutEpochs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var logged lockedLog
 		east, west := newMirrored(t, func(east, _ *copying) { east.logger = slog.New(slog.NewTextHandler(&logged, nil)) })
 		east.setTombstones("t", time.Hour)
@@ -269,7 +269,7 @@ func TestAFormerSourceBetweenCopiersGetsNoWarningAboutEpochs(t *testing.T) {
 }
 
 func TestATopicThatIsFencedDuringItsDeletionCanBeCreatedAgain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, func(_, west *copying) { west.line.delay = 5 * time.Second })
 		west.awaitEnd("t", 0, 1, time.Minute)
 
@@ -283,7 +283,7 @@ func TestATopicThatIsFencedDuringItsDeletionCanBeCreatedAgain(t *testing.T) {
 }
 
 func TestAFenceWaitsForATransactionThatAMissingLeaderHides(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		west.alter(link.Failover, "t")
 		west.awaitStatus("t", link.MirrorStopped, time.Minute)

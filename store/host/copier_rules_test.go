@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -50,7 +50,7 @@ func TestBrokenRulesAreShown(t *testing.T) {
 		}},
 	} {
 		t.Run(c.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, func(east, west *copying) {
 					faulty := west
 					if c.atSource {

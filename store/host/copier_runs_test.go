@@ -6,9 +6,9 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -27,7 +27,7 @@ type overlapping struct {
 func runOverlapping(t *testing.T, name string, test func(o overlapping, first *copying)) {
 	for kind, wraps := range map[string]bool{"embedded": false, "wrapped": true} {
 		t.Run(name+"/"+kind, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				o := overlapping{T: t, wraps: wraps}
 				o.east, o.west = newCopying(t, nil)
 				o.east.stop()

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -238,7 +238,7 @@ func (l slowLog) Read(ctx context.Context, topic string, partition int, from int
 }
 
 func TestASlowReadingIsNotRepeatedBetweenItsCalls(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, log, spans := served(t, 1)
 		var reads atomic.Int64
 		s.log = slowLog{log, &reads}
@@ -255,7 +255,7 @@ func TestASlowReadingIsNotRepeatedBetweenItsCalls(t *testing.T) {
 }
 
 func TestAReadingThatEndsDuringTheNextRequestIsNotRepeated(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s, log, spans := served(t, 2)
 		var reads atomic.Int64
 		s.log = slowLog{log, &reads}

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -45,7 +45,7 @@ func TestWaitingForItsTurnIsNoStall(t *testing.T) {
 }
 
 func TestAPartitionThatTheSourceSkipsIsStuckBesideABacklog(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.delay = time.Second
 			west.line.onRead = func(_ context.Context, r host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
@@ -132,7 +132,7 @@ func (l *line) slowDown(describe, perTopic, read time.Duration) {
 
 func TestASourceThatIsSlowForEachTopicGetsSmallerDescriptions(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.slowDown(0, time.Second, 0) })
 		topics := numberedTopics("t", 50)
 		for _, topic := range topics {
@@ -157,7 +157,7 @@ func withoutDeadline(request context.Context) (context.Context, func()) {
 }
 
 func TestASlowReadIsCopiedBehindAHandlerWithoutADeadline(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(east, west *copying) {
 			west.line.onRead = func(ctx context.Context, r host.ReadRequest, _ func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
 				ctx, end := withoutDeadline(ctx)
@@ -177,7 +177,7 @@ func TestASlowReadIsCopiedBehindAHandlerWithoutADeadline(t *testing.T) {
 
 func TestAStalledSourceGetsFewDescriptionsAtOnce(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var calls gauge
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.delay = 100 * time.Millisecond
@@ -259,7 +259,7 @@ func TestARecoveredTopicDoesNotWaitForTheTurnsOfHangingOnes(t *testing.T) {
 
 // A chunk waits behind a slow Append while the source removes its records.
 func TestAWaitingChunkIsNoLoss(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var holds atomic.Bool
 		asked, trimmed := make(chan struct{}), make(chan struct{})
 		east, west := newMirrored(t, func(_, west *copying) {

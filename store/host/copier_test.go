@@ -15,9 +15,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -46,7 +46,7 @@ func (s *copying) restart() {
 }
 
 func TestARestoreBringsBackWhatAnEarlierCompactionRemoved(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "a=1", "b=1")
 		west.createMirrors("t")
@@ -75,7 +75,7 @@ func TestEpochsOutlastRestartsAndShowALostEnd(t *testing.T) {
 		"by an old backup": func(east *copying, backup []byte) { east.edit("t", func(t *fakeplane.Topic) { t.State = backup })() },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				time.Sleep(time.Until(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)))
 				east, west := newCopying(t, nil)
 				east.produce("t", 0, "a=1")
@@ -104,7 +104,7 @@ func TestEpochsOutlastRestartsAndShowALostEnd(t *testing.T) {
 }
 
 func TestRestartsFailNoTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "first")
 		west.createMirrors("t")
@@ -131,7 +131,7 @@ func TestRestartsFailNoTopic(t *testing.T) {
 func TestStateOfVersion1(t *testing.T) {
 	const state = `{"version":1,"topic_id":"east-1","was_compacted":true,"has_skipped":true,` +
 		`"own_epochs":[{"epoch":7,"starts":[1]},{"epoch":9,"starts":[2]}],"copying":true,"source_epochs":[{"epoch":4,"min_end":3}],"stop_ends":[3]}`
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, _ := newCopying(t, func(east, _ *copying) {
 			east.logs.Create("t", 1).State = []byte(state)
 			east.logs.Named("t").Partitions[0].End = 3
@@ -164,7 +164,7 @@ func FuzzState(f *testing.F) {
 	f.Add([]byte(`{"version":2}`))
 	f.Add([]byte(`{"version":1,"topic_id":"east-1","own_epochs":[{"epoch":2147483647,"starts":[-1,99]}]}`))
 	f.Fuzz(func(t *testing.T, state []byte) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			east, _ := newCopying(t, func(east, _ *copying) { east.logs.Create("t", 2).State = state })
 			if err := east.tryProduce("t", 0, "a"); err != nil && !errors.Is(err, kv.ErrMisuse) {
 				t.Errorf("the write fails with %v", err)
@@ -176,7 +176,7 @@ func FuzzState(f *testing.F) {
 }
 
 func TestWhoMayChangeATopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		for _, s := range []*copying{east, west} {
 			s.createLink("own", "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
@@ -222,7 +222,7 @@ func TestWhoMayChangeATopic(t *testing.T) {
 }
 
 func TestAFailedCreationLeavesTheNameToAMirrorTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		full := errors.New("the disk is full")
 		if err := west.Write(t.Context(), "t", func() error { return full }); err != full {
@@ -239,7 +239,7 @@ func TestAFailedCreationLeavesTheNameToAMirrorTopic(t *testing.T) {
 }
 
 func TestATopicThatIsCreatedTwiceRejectsProducersOnASlowStore(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.backend = faultkv.New(west.backend) })
 		east.produce("t", 0, "a")
 		west.produce("t", 0, "own")
@@ -257,7 +257,7 @@ func TestATopicThatIsCreatedTwiceRejectsProducersOnASlowStore(t *testing.T) {
 }
 
 func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		topics := numberedTopics("t", 8)
 		for _, topic := range topics {
@@ -367,7 +367,7 @@ func TestAReversalWaitsUntilTheSourceCannotGrow(t *testing.T) {
 }
 
 func TestCopyingRecordsAddsNoReadsOfTheStore(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var reads atomic.Int64
 		east, west := newMirrored(t, func(_, west *copying) {
 			backend := faultkv.New(west.backend)
@@ -394,7 +394,7 @@ func TestCopyingRecordsAddsNoReadsOfTheStore(t *testing.T) {
 }
 
 func TestOnlyAVerbAsksForAFinalDescription(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var final atomic.Int64
 		_, west := newMirrored(t, func(_, west *copying) {
 			west.line.onDescribe = func(_ context.Context, r host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
@@ -414,7 +414,7 @@ func TestOnlyAVerbAsksForAFinalDescription(t *testing.T) {
 }
 
 func TestRecordsAreComparedBeyondAGapOfTheSource(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "a=1", "b=1", "b=2", "c=1")
 		east.setTombstones("t", time.Hour)
@@ -442,7 +442,7 @@ func TestACopierNeedsItsCluster(t *testing.T) {
 
 // A loaded backup of the store can make a topic read-only again.
 func TestBindForgetsWhoMayWrite(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "a")
 		west.createMirrors("t")
@@ -470,7 +470,7 @@ func (l brokenLog) Append(ctx context.Context, topic string, partition int, entr
 }
 
 func TestAFailedAppendIsRepeatedWhileOtherPartitionsGoOn(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var broken atomic.Bool
 		broken.Store(true)
 		east, west := newCopying(t, func(_, west *copying) { west.log = brokenLog{west.log, &broken} })
@@ -492,7 +492,7 @@ func TestAFailedAppendIsRepeatedWhileOtherPartitionsGoOn(t *testing.T) {
 
 // A mirror topic of the new partition would take the jump of its start for a loss.
 func TestANewPartitionIsHiddenUntilItHasItsStart(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 1, "a", "b", "c")
 		east.change("t", func(t *fakeplane.Topic) { t.Partitions[1].Trim(2) })
@@ -557,7 +557,7 @@ func slowReads(backend kv.Backend, lasts time.Duration) kv.Backend {
 }
 
 func TestRefusedProducersDoNotHoldUpAFailover(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.backend = slowReads(west.backend, 20*time.Millisecond) })
 		east.produce("t", 0, "a")
 		west.createMirrors("t")
@@ -582,7 +582,7 @@ func TestRefusedProducersDoNotHoldUpAFailover(t *testing.T) {
 }
 
 func TestOneCallOfATaskWritesManyTopicsBesideASlowStore(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var calls []context.Context
 		east, west := newCopying(t, func(east, west *copying) {
 			west.backend, west.tasks = slowReads(west.backend, 200*time.Millisecond), &host.Tasks{}
@@ -635,7 +635,7 @@ func TestOneCallOfATaskWritesManyTopicsBesideASlowStore(t *testing.T) {
 
 // The first description after the outage is that of the Drain. A STOPPED topic shows no loss, so only the log tells.
 func TestRecordsThatPassInTheLastDrainAreLogged(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var logged bytes.Buffer
 		east, west := newCopying(t, func(_, west *copying) { west.logger = slog.New(slog.NewTextHandler(&logged, nil)) })
 		east.produce("t", 0, "a")
@@ -659,7 +659,7 @@ func TestRecordsThatPassInTheLastDrainAreLogged(t *testing.T) {
 }
 
 func TestAForcedDeletionLeavesNoOffsetBeyondTheFirstNewRecord(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newMirrored(t, nil)
 		west.must(west.WriteTask(t.Context(), "t", west.edit("t", func(t *fakeplane.Topic) { t.Commit(host.GroupOffset{Group: "g", Topic: "t", Offset: 5}) })))
 		west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
@@ -674,7 +674,7 @@ func TestAForcedDeletionLeavesNoOffsetBeyondTheFirstNewRecord(t *testing.T) {
 
 // Each topic keeps its slot for a minute. Afterwards its source is still read-only, so it must not wait for another.
 func TestReversalsBesideOpenTransactionsDoNotWaitForEachOther(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.runOptions = &host.Options{Concurrency: 1} })
 		setOpenFrom := func(topic string, offset int64) {
 			east.must(east.edit(topic, func(t *fakeplane.Topic) { t.Partitions[0].OpenFrom = offset })())

@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -116,7 +116,7 @@ func TestAnOldBackupOfTheStoreRemovesNoRecordOfAClient(t *testing.T) {
 }
 
 func TestNoPartitionOfAWrittenLogIsCopiedUntilAllAreCompared(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 1, "p")
 		east.produce("t", 0, "a")
@@ -145,7 +145,7 @@ func TestNoPartitionOfAWrittenLogIsCopiedUntilAllAreCompared(t *testing.T) {
 
 // The source's retention would delete the clients' records after the next failover.
 func TestAWrittenLogGetsNoConfigOfTheSource(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, withHookedTasks)
 		east.produce("t", 0, "a")
 		west.createMirrors("t")
@@ -225,7 +225,7 @@ func TestAFormerSourceIsCopiedIntoAlthoughClientsHaveWrittenIt(t *testing.T) {
 }
 
 func TestOnlyTheTruncationOfARestoreEndsTheProtectionOfAWrittenLog(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		west.complete(link.Failover)
 		east.produce("t", 0, "late")
@@ -256,7 +256,7 @@ func TestOnlyTheTruncationOfARestoreEndsTheProtectionOfAWrittenLog(t *testing.T)
 }
 
 func TestACreationIsMarkedByTheNextWriteIfItsSaveFails(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, _ := newCopying(t, nil)
 		east.setHook(failingIn("SaveState"))
 		east.produce("t", 0, "a")
@@ -271,7 +271,7 @@ func TestACreationIsMarkedByTheNextWriteIfItsSaveFails(t *testing.T) {
 // Users have such bytes, so never change them. The zero source epoch makes the Fence of 54e850a6 drop the member.
 func TestTheMemberWrittenKeepsItsBytes(t *testing.T) {
 	const state = `{"version":1,"topic_id":"east-1","written":true,"source_epochs":[{"epoch":0,"min_end":0}]}`
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		if saved, err := east.log.State(t.Context(), "t"); err != nil || string(saved) != state {
 			t.Errorf("a client's topic has the state %s, with the error %v", saved, err)

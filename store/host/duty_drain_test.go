@@ -4,10 +4,10 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -107,7 +107,7 @@ func TestTheTargetOfAPromotion(t *testing.T) {
 }
 
 func TestAPromotionWarnsOfAProducerWithoutTheEndsOfLeaders(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		late := []string{"d=late"}
 		east, west := mirroredLogs(t, func(east, west *logServer) {
 			west.Rechecks = true
@@ -132,7 +132,7 @@ func TestAPromotionWarnsOfAProducerWithoutTheEndsOfLeaders(t *testing.T) {
 }
 
 func TestTimestampStartKeepsTransactionWhole(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogServers(t, func(east, west *logServer) {
 			west.opts.OffsetsAt = func(context.Context, *host.Job, time.Time) ([]int64, error) { return east.info().EndOffsets, nil }
 		}, "mirror.start.offset.spec", "2100-01-01")

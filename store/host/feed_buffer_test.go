@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/condition"
 )
@@ -246,7 +246,7 @@ func TestOnlyAFeedWithNothingToDoSleeps(t *testing.T) {
 }
 
 func TestAThrottleDelaysOnlyThePartitionsThatAreBehind(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := feedOf(stillReader(t), "t", sourceWith(5, 0, 5, 5))
 		f.cursors[2].problem = errOutdated
 		f.drop(f.cursors[3])
@@ -261,7 +261,7 @@ func TestAThrottleDelaysOnlyThePartitionsThatAreBehind(t *testing.T) {
 }
 
 func TestAFailedAppendIsReadAgainAfterAPause(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := feedOf(stillReader(t), "t", sourceWith(5))
 		c, backlog, full := f.cursors[0], &f.reader.brokers[0].backlog, errors.New("the disk is full")
 		arrive(c, 4)
@@ -303,7 +303,7 @@ func TestHowLongAFailedAppendIsTheCauseOfADelay(t *testing.T) {
 		"the source has lost the records": {then: func(f *feed) { f.follow(sourceWith(0), fromStart(1), false, 0) }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := feedOf(stillReader(t), "t", sourceWith(5))
 				f.rewind(f.cursors[0], 0, full)
 				time.Sleep(time.Second)

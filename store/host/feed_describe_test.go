@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -54,7 +53,7 @@ func slowDescriptions(t *testing.T, lasts time.Duration) (r *linkReader, calls f
 }
 
 func TestFewDescriptionsRunBesideASlowOne(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r, calls := slowDescriptions(t, 4*time.Second)
 		for n := range 10 {
 			(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: fmt.Sprint(n)}, true)
@@ -78,7 +77,7 @@ func TestOnlyRoutineDescriptionsWaitForMoreTopics(t *testing.T) {
 		"a full call":    {160 * time.Millisecond, false, maxDescribed, []string{"0s 1", "160ms 1000"}},
 		"more than that": {160 * time.Millisecond, true, maxDescribed + 1, []string{"0s 1", "160ms 1000", "320ms 1"}},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			r, calls := slowDescriptions(t, c.lasts)
 			(&feed{reader: r}).ask(t.Context(), TopicQuery{Name: "first"}, c.isFinal)
 			synctest.Wait()
@@ -91,7 +90,7 @@ func TestOnlyRoutineDescriptionsWaitForMoreTopics(t *testing.T) {
 }
 
 func TestACallHasATopicOnceAndNoneThatNobodyWaitsFor(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r, calls := slowDescriptions(t, 100*time.Millisecond)
 		gone, cancel := context.WithCancel(t.Context())
 		cancel()
@@ -162,7 +161,7 @@ func TestWhatWakesAnIdleTopic(t *testing.T) {
 		"compaction":                  {change: func(s *SourceTopic) { s.Compacted, s.TombstoneRetention = true, time.Hour }, want: true},
 		"another term":                {change: func(s *SourceTopic) { s.Leaders[0].Term++ }, want: true},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			source, r := sourceWith(0), stillReader(t)
 			if c.noTerms {
 				source.Leaders = nil
@@ -188,7 +187,7 @@ func TestWhatWakesAnIdleTopic(t *testing.T) {
 }
 
 func TestIdleTopicsJoinTheFirstThatIsDue(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := stillReader(t)
 		wantDue := func(what string, topics int, tick time.Duration) {
 			t.Helper()

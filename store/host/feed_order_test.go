@@ -2,9 +2,9 @@ package host
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
@@ -33,7 +33,7 @@ func serve(t *testing.T, q *queue, partition int) {
 }
 
 func TestPartitionsAreAskedByTheirBytesDividedByTheirWait(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		q := &feedOf(stillReader(t), "t", sourceWith(9000, 1000, 3)).reader.brokers[0].backlog
 		time.Sleep(3 * time.Second)
 		wantSlice(t, "with turns of 50, 50 and 3 bytes", orderOf(q), 2, 0, 1)
@@ -65,7 +65,7 @@ func TestASuspectWaitsForARoundAlthoughItLacksLittle(t *testing.T) {
 		"failed": func(rd *read) { rd.err = store.ErrPeerUnreachable },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := feedOf(stillReader(t), "t", sourceWith(1000, 1, 1000)).reader
 				q := &r.brokers[0].backlog
 				for i, c := range feedOf(r, "other", sourceWith(9, 9, 9, 9)).cursors {
@@ -87,7 +87,7 @@ func TestASuspectWaitsForARoundAlthoughItLacksLittle(t *testing.T) {
 }
 
 func TestASuspectReturnsFromAnExtraQueueToTheBack(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		b := feedOf(stillReader(t), "t", sourceWith(1, 1000)).reader.brokers[0]
 		time.Sleep(time.Second)
 		deliverAs(t, &b.backlog, func(rd *read) { rd.took = time.Minute })
@@ -107,7 +107,7 @@ func TestAnOvertakenPartitionIsStuckOnlyIfTheSourceHasSkippedIt(t *testing.T) {
 		"skipped":   {func(*read) {}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := feedOf(stillReader(t), "t", sourceWith(1000, 4))
 				q := &f.reader.brokers[0].backlog
 				time.Sleep(time.Second)
@@ -127,7 +127,7 @@ func TestAnOvertakenPartitionIsStuckOnlyIfTheSourceHasSkippedIt(t *testing.T) {
 }
 
 func TestAnIdleTopicIsReadWhileTheLinksBufferIsFull(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := feedOf(stillReader(t), "t", sourceWith(0))
 		f.reader.waitingBytes = maxWaitingAnswers * f.reader.limits.answerBytes
 		if !f.sleep(func() {}) || !f.hasRoom() {

@@ -4,16 +4,16 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
 
 func TestAPartitionMovesFromTheBacklogToLiveAndIdle(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		source := sourceWith(2)
 		f := feedOf(stillReader(t), "t", source)
 		b, c := f.reader.brokers[0], f.cursors[0]
@@ -185,7 +185,7 @@ func TestProblemsOfARead(t *testing.T) {
 }
 
 func TestFailedPartitionsAreReadAgainInTheirOrder(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := feedOf(stillReader(t), "t", sourceWith(0, 0, 0))
 		live := &f.reader.brokers[0].live
 		for _, span := range []int{1, 0, 0} {

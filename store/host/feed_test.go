@@ -9,9 +9,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -54,7 +54,7 @@ func TestBacklogsUseASlowLineOnce(t *testing.T) {
 			if c.speed < mB {
 				testsize.NeedsFull(t)
 			}
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, func(_, west *copying) {
 					west.line.bytesPerSecond, west.line.delay = c.speed, 70*time.Millisecond
 				})
@@ -78,7 +78,7 @@ func TestBacklogsUseASlowLineOnce(t *testing.T) {
 }
 
 func TestPartitionsTakeTurns(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.bytesPerSecond = 100 * kB })
 		mirrorBacklogs(east, west, numberedTopics("t", 5), 50, 20*kB, 120*time.Second)
 	})
@@ -86,7 +86,7 @@ func TestPartitionsTakeTurns(t *testing.T) {
 
 func TestABacklogUsesAQuotaBesideALiveTopic(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.quota, west.line.delay = 100*kB, time.Millisecond })
 		east.produce("live", 0, "first")
 		west.createMirrors("live")
@@ -111,7 +111,7 @@ func TestABacklogUsesAQuotaBesideALiveTopic(t *testing.T) {
 }
 
 func TestABatchBeyondTheQuotaHoldsUpNoOtherPartition(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.quota = 50 * kB })
 		east.fill("t", 0, 1, 900*kB)
 		east.produce("t", 1, "a", "b", "c")
@@ -124,7 +124,7 @@ func TestABatchBeyondTheQuotaHoldsUpNoOtherPartition(t *testing.T) {
 func TestAnEmptyAnswerDoesNotCostABacklogTheWholeWait(t *testing.T) {
 	for _, throttle := range []time.Duration{0, time.Millisecond, 300 * time.Millisecond} {
 		t.Run(throttle.String(), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				const emptyAnswers = 5
 				var reads atomic.Int64
 				east, west := newCopying(t, func(_, west *copying) {
@@ -150,7 +150,7 @@ func TestAnEmptyAnswerDoesNotCostABacklogTheWholeWait(t *testing.T) {
 }
 
 func TestRequestsKeepTheLimitsOfTheLink(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var answerBytes, partitionBytes, maxWait atomic.Int64
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.onRead = func(ctx context.Context, r host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
@@ -200,7 +200,7 @@ func TestASlowLogBoundsTheMemoryAndHoldsUpNoOtherTopic(t *testing.T) {
 		"many topics": {slow: 20, mostBytes: 500 * kB},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, func(_, west *copying) {
 					west.log = slowLog{west.log, func(topic string) bool { return topic != "quick" }}
 				}, "replica.fetch.response.max.bytes", "100000")
@@ -226,7 +226,7 @@ func TestASlowLogBoundsTheMemoryAndHoldsUpNoOtherTopic(t *testing.T) {
 
 func TestIdleTopicsShareTheirRequests(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.delay = time.Millisecond })
 		topics := numberedTopics("t", testsize.Of(100, 2000))
 		for _, topic := range topics {
@@ -286,7 +286,7 @@ func TestABadPartitionHoldsUpNoOther(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, func(_, west *copying) {
 					west.line.onRead = func(ctx context.Context, r host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
 						if includes(&r, "t5") {
@@ -315,7 +315,7 @@ func TestABadPartitionHoldsUpNoOther(t *testing.T) {
 }
 
 func TestAHangingBrokerHoldsUpNoOther(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
 				answer, err := next()
@@ -346,7 +346,7 @@ func TestAHangingBrokerHoldsUpNoOther(t *testing.T) {
 }
 
 func TestAPromotionDoesNotWaitBehindBacklogs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.bytesPerSecond = 100 * kB })
 		topics := numberedTopics("t", 200)
 		for _, topic := range topics {
@@ -411,7 +411,7 @@ func lackedAfterStops(t *testing.T, verb link.Verb, prepare func(*line)) (lacked
 func TestNoStopLacksARecordAlthoughAnswersAreLate(t *testing.T) {
 	for _, verb := range []link.Verb{link.Promote, link.ReverseAndStart} {
 		t.Run(string(verb), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				if lacked := lackedAfterStops(t, verb, func(*line) {}); lacked != 0 {
 					t.Errorf("the topics lack %d records", lacked)
 				}
@@ -422,7 +422,7 @@ func TestNoStopLacksARecordAlthoughAnswersAreLate(t *testing.T) {
 
 // The test above must be able to fail.
 func TestACachedDescriptionLosesRecords(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		lacked := lackedAfterStops(t, link.Promote, func(l *line) {
 			var mu sync.Mutex
 			var cached host.DescribeAnswer
@@ -452,7 +452,7 @@ func TestACachedDescriptionLosesRecords(t *testing.T) {
 }
 
 func TestAnotherClusterFailsNoTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var isOther atomic.Bool
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
@@ -479,7 +479,7 @@ func TestAnotherClusterFailsNoTopic(t *testing.T) {
 }
 
 func TestAPauseEndsTheRequests(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "a")
 		west.createMirrors("t")
@@ -498,7 +498,7 @@ func TestAPauseEndsTheRequests(t *testing.T) {
 }
 
 func TestASourceThatCannotWaitIsNotFlooded(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(east, west *copying) {
 			west.line.onRead = func(ctx context.Context, r host.ReadRequest, _ func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
 				r.MaxWait = 0
@@ -519,7 +519,7 @@ func TestASourceThatCannotWaitIsNotFlooded(t *testing.T) {
 
 // A source without Leaders and Epochs can be cut and filled again between two reads.
 func TestASourceWithoutTermsIsComparedBeforeEachAppend(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(east, west *copying) {
 			west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
 				answer, err := next()
@@ -554,7 +554,7 @@ func TestASourceWithoutTermsIsComparedBeforeEachAppend(t *testing.T) {
 
 // Under a quota on requests, each call makes the others wait.
 func TestASlowSourceGetsOneDescriptionAtATime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var calls, most atomic.Int32
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
@@ -585,7 +585,7 @@ func TestASlowSourceGetsOneDescriptionAtATime(t *testing.T) {
 // Without epochs, the checks of a promotion compare the records of a partition that it is also copying. Kafka would
 // answer both spans from the offset of one.
 func TestNoRequestHasAPartitionTwice(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.onDescribe = func(_ context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
 				answer, err := next()
@@ -624,7 +624,7 @@ func TestNoRequestHasAPartitionTwice(t *testing.T) {
 
 // A new topic needs four descriptions in a row. Those of a topic that came a little earlier must not come in between.
 func TestNewTopicsShareTheirDescriptions(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) {
 			west.line.onDescribe = func(ctx context.Context, _ host.DescribeRequest, next func() (host.DescribeAnswer, error)) (host.DescribeAnswer, error) {
 				answer, err := next()

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -174,7 +174,7 @@ func gatedServers(t *testing.T, topics ...string) (east, west *gatedServer) {
 }
 
 func TestGatesOfSeveralProcessesLoseNoRecord(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		topics := numberedTopics("t", 9)
 		east, west := gatedServers(t, topics...)
 		west.createMirrors("dr", topics...)
@@ -216,7 +216,7 @@ func TestGatesOfSeveralProcessesLoseNoRecord(t *testing.T) {
 }
 
 func TestGateRejectsProducersAfterARestore(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := gatedServers(t, "t")
 		west.createMirrors("dr", "t")
 		east.must(east.produce("t", "kept"))
@@ -251,7 +251,7 @@ func (g *gatedServer) wantReadOnly(topic string, records ...string) {
 }
 
 func TestGateFollowsDeletions(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		topics := numberedTopics("t", 3)
 		east, west := gatedServers(t, topics...)
 		for _, topic := range topics {
@@ -280,7 +280,7 @@ func TestGateFollowsDeletions(t *testing.T) {
 }
 
 func TestGateFollowsAnImport(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, from := newSites(t)
 		from.createMirrors("dr", "paused", "active", "forgotten")
 		from.alter(link.Pause, "paused")
@@ -330,7 +330,7 @@ func TestGateClosesForAMirrorTopicThatWasStoredLate(t *testing.T) {
 }
 
 func TestGateOfABusyTopicSeldomReadsAndOutlastsAnOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newSites(t)
 		var gate host.Gate
 		west.must(gate.AdmitProducer(t.Context(), west.cluster, "t"))

@@ -3,9 +3,9 @@ package host_test
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -41,7 +41,7 @@ func (p *compacting) Fetch(ctx context.Context, job *host.Job) error {
 }
 
 func TestNoRecordIsCompactedThatTheSourceKeeps(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
 		west.link("topic.config.sync.ms", "600000")
 		west.mirror("a")
@@ -108,7 +108,7 @@ func TestAGapShowsACompactionDuringAPause(t *testing.T) {
 }
 
 func TestOldGapsOfAnUncompactedSourceAreNoLoss(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogServers(t, uncompactedWith(2*time.Second))
 		east.produce(0, "a=1", "b=1", "c=1", "c=2", "c=3")
 		east.with(east.log(0).Compact)

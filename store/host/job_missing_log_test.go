@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -163,7 +163,7 @@ func TestWhatEndsAMirrorTopicWithoutALogOnAnOwnDataPlane(t *testing.T) {
 }
 
 func TestALateReportOfAMissingLogIsAConflict(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCopier(t, runOptions{})
 		c.accept(logTo(5), logWithID("first"))
 		fetch, deletion := c.job.Load().Duty, fsm.MirrorEvent{Name: fsm.EventDeleteTopic}
@@ -355,7 +355,7 @@ func TestAFailoverEndsATopicWithoutALogInEachStatus(t *testing.T) {
 }
 
 func TestAReversalWhoseSourceHasNoLogLeavesAWayToAWritableTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		east.failMethod("SaveState")
 		west.complete(link.ReverseAndStart)
@@ -373,7 +373,7 @@ func TestAReversalWhoseSourceHasNoLogLeavesAWayToAWritableTopic(t *testing.T) {
 }
 
 func TestAFencedRestoreNamesItsMissingLogAndGoesOnWhenThatIsBack(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newMirrored(t, nil)
 		west.complete(link.Failover)
 		west.produce("t", 0, "w")
@@ -428,7 +428,7 @@ func TestARestoreWhoseLogComesBack(t *testing.T) {
 }
 
 func TestARestoreThatIsRepeatedAfterAMissingLogLogsItsCut(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogging(t)
 		beginTruncation(east.copying, west.copying)
 		mount := east.unmount()

@@ -2,13 +2,12 @@ package host_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 )
 
 func TestTasksRecoverSoonAfterTheOtherHalfIsCreated(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		inError := func() bool { return east.host.Monitor().Status().TasksInError > 0 }
 		createLater := func(name string, after, limit time.Duration) {

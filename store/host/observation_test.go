@@ -4,10 +4,10 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
@@ -38,7 +38,7 @@ func TestWhichFailuresARestartCanCause(t *testing.T) {
 }
 
 func TestOnlyALinkThatHasWorkedGetsAGrace(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var all observations
 		a, b := &store.Mirror{Link: "dr", Topic: "a"}, &store.Mirror{Link: "dr", Topic: "b"}
 		failure := &Failure{Link: "dr", Topic: "a", Since: time.Now()}

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/hostcall"
@@ -24,7 +24,7 @@ type reversals struct {
 
 func runReversals(t *testing.T, name string, test func(*reversals)) {
 	t.Run(name, func(t *testing.T) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			test(&reversals{window: window{opts: &Options{Concurrency: 2, Timeout: time.Minute}}, t: t, admitted: map[string]int{}})
 		})
 	})

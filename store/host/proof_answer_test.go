@@ -4,11 +4,11 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -69,7 +69,7 @@ func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
 }
 
 func TestNoTopicIsTruncatedOnTheWordOfAnotherCluster(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.alter(link.Failover)
 		east.produce(0, "d=1")
@@ -104,7 +104,7 @@ func TestNoTopicFailsOnTheWordOfAnotherCluster(t *testing.T) {
 }
 
 func TestAReversalNamesAnotherClusterAtTheAddress(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.hold(fsm.Drain, store.ErrNotYet)
 		west.alter(link.ReverseAndStart)
@@ -118,7 +118,7 @@ func TestAReversalNamesAnotherClusterAtTheAddress(t *testing.T) {
 
 // If the copy were fenced in place of the source, the reversal would end with two writable topics.
 func TestACopyOfTheOtherClusterIsNotFenced(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		var export strings.Builder
 		east.must(east.cluster.Export(t.Context(), &export, nil))
@@ -141,7 +141,7 @@ func TestACopyOfTheOtherClusterIsNotFenced(t *testing.T) {
 }
 
 func TestAnEmptyIDIsAFailedProbe(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogServers(t, nil)
 		west.peer.Store(new(renamedPeer(east.cluster, "")))
 		if got, err := seam.Of(west.cluster).Probe(t.Context(), "dr"); err != nil || got.Event != fsm.EventProbeFailed {
@@ -151,7 +151,7 @@ func TestAnEmptyIDIsAFailedProbe(t *testing.T) {
 }
 
 func TestALinkWithoutARemoteIDRejectsItsOwnCluster(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newLogServers(t, nil)
 		request := link.NewCreateRequest("bootstrap.servers", "east:9092")
 		_, err := west.cluster.CreateLink(asAdmin(t.Context()), "unchecked", request, &store.CreateLinkOptions{SkipRemote: true})
@@ -189,7 +189,7 @@ func TestOnlyAPositiveAnswerEndsAReversal(t *testing.T) {
 }
 
 func TestNoReversalEndsAtAnUnknownOffset(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := drainingLogs(t)
 		west.with(func() { west.log(0).Leaderless = true })
 		if _, err := seam.Of(west.cluster).Report(t.Context(), "dr", "t", allDrained, nil); !errors.Is(err, &fsm.TransitionError{Code: "not-caught-up"}) {

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -88,7 +88,7 @@ func TestALostAnswerEndsNoReversalWhoseFenceWasReleased(t *testing.T) {
 }
 
 func TestAReversalShowsWhyTheFenceWaits(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		release := east.hold(fsm.Fence, host.Stalled(link.TaskInvalidRequest, errors.New("a transaction is open")))
 		west.alter(link.ReverseAndStart)
@@ -102,7 +102,7 @@ func TestAReversalShowsWhyTheFenceWaits(t *testing.T) {
 }
 
 func TestANewHostWaitsBeforeItFences(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
 		east.link("link.mode", "BIDIRECTIONAL")
 		west.link(append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
@@ -129,7 +129,7 @@ func TestANewHostWaitsBeforeItFences(t *testing.T) {
 
 // A mirror topic in a chain can be created before its source has a log.
 func TestTheIDOfASourceIsLearntLater(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogServers(t, nil)
 		unknown, err := store.New("east", east.backend, nil)
 		east.must(err)
@@ -147,7 +147,7 @@ func TestTheIDOfASourceIsLearntLater(t *testing.T) {
 }
 
 func TestTheStatusCountsTasksInError(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
 		east.link("link.mode", "BIDIRECTIONAL")
 		west.link(append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/fake"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -53,7 +53,7 @@ func TestALinkKeepsToTheFirstClusterThatAnswers(t *testing.T) {
 }
 
 func TestAMirrorTopicOfALinkWithoutAnIDOutlastsAnotherCluster(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		staging, _ := newCopying(t, nil)
 		staging.produce("t", 0, "other")
 		var isAstray atomic.Bool

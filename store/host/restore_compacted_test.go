@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -82,7 +82,7 @@ func TestWhenARestoreKeepsACompactedPartition(t *testing.T) {
 }
 
 func TestARestoreKeepsACompactedPartitionThatLacksOnlyExpiredRecords(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := agedFailover{eastStart: 16, westStart: 15}.play(t, "t")
 		east.change("t", func(topic *fakeplane.Topic) { topic.Partitions[0].Cut(120) })
 		east.setTombstones("t", time.Hour)
@@ -97,7 +97,7 @@ func TestARestoreKeepsACompactedPartitionThatLacksOnlyExpiredRecords(t *testing.
 }
 
 func TestARestoredCompactedTopicOutlastsItsSource(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := promotedWhileCompacted(t, nil)
 		west.setHook(func(context.Context, string, string) error {
 			if m, err := east.links.Load().FindMirror(t.Context(), "t"); err == nil && m.State.Status == link.MirrorActive {

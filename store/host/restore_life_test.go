@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -183,7 +183,7 @@ func (l *agedLife) end() int { return len(l.written["a"][0]) }
 
 func TestAWholeLifeOnAgedTopics(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := newAgedLife(t)
 		for range 2 {
 			l.failOver()
@@ -203,7 +203,7 @@ func TestAWholeLifeOnAgedTopics(t *testing.T) {
 
 func TestAnAgedTopicSurvivesTheDeathOfItsSourceAfterTheCut(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := newAgedLife(t)
 		l.topics = l.topics[:1]
 		cut := l.end()

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -38,7 +38,7 @@ func TestRetentionOfALogReachesTheCountOfARestore(t *testing.T) {
 		"both keep the same":                     {nothing, nothing, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newMirrored(t, func(east, west *copying) {
 					east.log, west.log = retainingLog{east.log, c.east}, retainingLog{west.log, c.west}
 				})
@@ -87,7 +87,7 @@ func TestTheCountHasAllRecordsThatCannotBeCompared(t *testing.T) {
 		"east has none":           {3, 3, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := divergedAtThree(t)
 				east.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(c.eastStart) })
 				west.change("t", func(t *fakeplane.Topic) { t.Partitions[0].Trim(c.westStart) })
@@ -102,7 +102,7 @@ func TestTheCountHasAllRecordsThatCannotBeCompared(t *testing.T) {
 }
 
 func TestACopierShowsThatATopicIsWrittenAgain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, _ := divergedAtThree(t)
 		east.alter(link.TruncateAndRestore, "t")
 		settle()

@@ -3,9 +3,9 @@ package host_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -25,7 +25,7 @@ func TestAWrappedCopierNoticesDivergedLogs(t *testing.T) {
 		"wrapped, equal logs": {true, "b", link.MirrorActive, []string{"a", "b", "c"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, func(east, _ *copying) { east.wrapsCopier = c.wraps })
 				east.produce("t", 0, "a", "b")
 				west.createMirrors("t")
@@ -51,7 +51,7 @@ func TestAWrappedCopierNoticesDivergedLogs(t *testing.T) {
 
 // A server with a data plane of its own may bind a Copier only to serve its log. That one can't read the other cluster.
 func TestACopierThatOnlyServesHoldsUpNoRestore(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, _ := failedOverAtThree(t, false)
 		host.NewCopier(fakeplane.Stored{Logs: east.Logs}, nil).Bind(east.cluster)
 		east.alter(link.TruncateAndRestore)

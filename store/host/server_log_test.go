@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -100,7 +100,7 @@ func (s *logging) failCalls(method string, err error) {
 }
 
 func TestOrdinaryCopyingLogsNothing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogging(t)
 		for i := range 6 {
 			east.produce("t", i, "b")
@@ -155,7 +155,7 @@ func TestTheLogHasEachVerbAndItsEnd(t *testing.T) {
 }
 
 func TestTheLogHasARepeatedCutOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogging(t)
 		west.alter(link.Failover, "t")
 		settle()
@@ -169,7 +169,7 @@ func TestTheLogHasARepeatedCutOnce(t *testing.T) {
 }
 
 func TestTheLogHasAVerbThatIsGivenUp(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogging(t)
 		west.failCalls("Append", errDisk)
 		east.produce("t", 0, "b")
@@ -189,7 +189,7 @@ func TestTheLogHasAVerbThatIsGivenUp(t *testing.T) {
 }
 
 func TestTheLogHasAFailedTopicWithItsCause(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogging(t)
 		east.change("t", func(topic *fakeplane.Topic) { topic.ID = "replaced" })
 		text := west.wantInfo(`a mirror topic has become FAILED" cluster=west link=dr topic=t status=FAILED error=SOURCE_TOPIC_ID_CHANGED`)
@@ -200,7 +200,7 @@ func TestTheLogHasAFailedTopicWithItsCause(t *testing.T) {
 }
 
 func TestTheLogHasTheErrorOfATaskWithoutSecrets(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newLogging(t, "security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN",
 			"sasl.jaas.config", `org.apache.kafka.common.security.plain.PlainLoginModule required username="link" password="hunter2";`)
 		const inError = `a task is IN_ERROR" cluster=west link=dr task=TopicConfigsSync error="`
@@ -267,7 +267,7 @@ func TestTheLogHasTheEndOfAnOutage(t *testing.T) {
 }
 
 func TestTheLogHasAKeyThatIsBack(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newLogging(t)
 		keys := &keyService{}
 		keys.down.Store(true)
@@ -279,7 +279,7 @@ func TestTheLogHasAKeyThatIsBack(t *testing.T) {
 }
 
 func TestTheLogHasThePanicOfASourceWithoutSecrets(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const secret = "correct-horse-battery"
 		var logged strings.Builder
 		east, west := newCopying(t, func(_, west *copying) {

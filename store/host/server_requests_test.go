@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -19,7 +19,7 @@ func (*requestCounter) Applied(context.Context, store.RecordKind, string) {}
 func (*requestCounter) Conflicted(context.Context)                        {}
 
 func TestTheHostsOwnCallsAreNoRequests(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		counter := &requestCounter{}
 		east, west := newCopying(t, func(east, west *copying) {
 			withHookedTasks(east, west)

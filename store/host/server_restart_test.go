@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -46,7 +46,7 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 	}
 	for name, keys := range map[string]*keyService{"errors": {}, "silence": {isSilent: true}} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newCopying(t, nil)
 				west.restartWith(keys)
 				west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
@@ -102,7 +102,7 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 }
 
 func TestADivergenceOutlastsARestartAndATakeover(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		east.produce("t", 0, "a", "b")
 		west.createMirrors("t")

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -87,7 +87,7 @@ func TestAStalledPartitionShowsWhyAndKeepsItsLag(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				var isRepaired atomic.Bool
 				east, west := newCopying(t, func(_, west *copying) {
 					west.line.onRead = func(ctx context.Context, r host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
@@ -115,7 +115,7 @@ func TestAStalledPartitionShowsWhyAndKeepsItsLag(t *testing.T) {
 }
 
 func TestAThrottledCopyThatAdvancesIsNamedAndHealthy(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.quota = 10 * kB })
 		east.fill("t", 0, 150, 10*kB)
 		west.createMirrors("t")
@@ -132,7 +132,7 @@ func TestAThrottledCopyThatAdvancesIsNamedAndHealthy(t *testing.T) {
 }
 
 func TestAPromotionNamesTheQuotaThatStopsIt(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { west.line.quota = 1 * kB })
 		east.fill("t", 0, 1, 20*kB)
 		west.createMirrors("t")
@@ -145,7 +145,7 @@ func TestAPromotionNamesTheQuotaThatStopsIt(t *testing.T) {
 }
 
 func TestAnOpenTransactionIsNamedAndHealthy(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(east, west *copying) {
 			west.line.onRead = func(_ context.Context, _ host.ReadRequest, next func() (host.ReadAnswer, error)) (host.ReadAnswer, error) {
 				answer, err := next()
@@ -188,7 +188,7 @@ func TestAStallOfAnyDataPlaneIsShown(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				_, west := newHosted(t, func(east, west *hosted) {
 					west.drain = func(ctx context.Context, job *host.Job) ([]int64, error) {
 						west.With(job.Mirror.Topic, func(t *fakeplane.Topic) error { west.Create(t.Name, 2); return nil })
@@ -215,7 +215,7 @@ func TestAStallOfAnyDataPlaneIsShown(t *testing.T) {
 
 // Servers are tested in virtual time, which stands still while a goroutine waits for a mutex.
 func TestAFetchEndsWhileItsStallIsLookedFor(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		log, began := &slowlyDescribed{asked: make(chan struct{})}, time.Now()
 		east, west := newCopying(t, func(_, west *copying) {
 			log.Log, west.log = west.log, log
@@ -239,7 +239,7 @@ func TestAFetchEndsWhileItsStallIsLookedFor(t *testing.T) {
 
 func TestAFailedLookForAStallIsLogged(t *testing.T) {
 	for _, failure := range []error{nil, errDisk} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			var logged lockedLog
 			log, began := &slowlyDescribed{asked: make(chan struct{}), err: failure}, time.Now()
 			east, west := newCopying(t, func(_, west *copying) {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -154,7 +154,7 @@ func TestOneCommitThatGoesWrongIsNoFailure(t *testing.T) {
 
 // The write of the host was applied, but its answer was lost. So the next one meets a conflict.
 func TestHealthRecoversAfterLostAnswers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west, backend, _ := copyingOnLeases(t)
 		backend.Around(faultkv.Commit, func(_ context.Context, _ faultkv.Call, send func() error) error {
 			if err := send(); err != nil {

@@ -6,11 +6,11 @@ import (
 	"io"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -96,7 +96,7 @@ func TestAFailureThatNoRestartExplainsIsAnAlarmAtOnce(t *testing.T) {
 }
 
 func TestTasksThatFailDuringARestartAreNoAlarm(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, west := newBrokers(t)
 		west.link()
 		west.mirror("a")

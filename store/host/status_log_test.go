@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -306,7 +306,7 @@ func TestTopicsShareTheLinesOfATroubleEachTime(t *testing.T) {
 }
 
 func TestAHoldUpIsLoggedIfNoTwoErrorsHaveTheSameWords(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newNight(t, 1)
 		var calls atomic.Int64
 		n.begin("east Read", func(context.Context, string) error {
@@ -325,7 +325,7 @@ func TestAHoldUpIsLoggedIfNoTwoErrorsHaveTheSameWords(t *testing.T) {
 }
 
 func TestAnotherTopicIsNamedWhenTheFirstIsPaused(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newNight(t, 2)
 		n.begin("east Describe", n.fails())
 		time.Sleep(time.Minute)
@@ -343,7 +343,7 @@ func TestAnotherTopicIsNamedWhenTheFirstIsPaused(t *testing.T) {
 }
 
 func TestOneTopicsDiskIsNoOutageOfItsCluster(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newNight(t, 2)
 		hangs := n.hangs()
 		n.west.failCalls("Append", errDisk) // so that the reversal can't end before the hang
@@ -398,7 +398,7 @@ func TestAnOutageDoesNotEndAHoldUp(t *testing.T) {
 }
 
 func TestAReasonWithoutAnAlarmLogsNothing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newLogging(t)
 		east.failCalls("Read", errDisk)
 		east.produce("t", 0, "b")

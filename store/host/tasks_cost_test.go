@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
@@ -17,7 +17,7 @@ func TestTasksCostOfRounds(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it is slow")
 	}
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
 		groups := testsize.Of(1000, 5000)
 		topics := numberedTopics("t", 2*groups)

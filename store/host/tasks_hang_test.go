@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -218,7 +218,7 @@ func newMirroredWithTasks(t *testing.T, topics ...string) (west *copying) {
 }
 
 func TestARoundSkipsNoTopicOfAServerThatIsOnlySlow(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west := newMirroredWithTasks(t, numberedTopics("t", 6)...)
 		west.setHook(inTurn("ReadConfigs", 3*time.Second))
 		for range 60 {
@@ -231,7 +231,7 @@ func TestARoundSkipsNoTopicOfAServerThatIsOnlySlow(t *testing.T) {
 }
 
 func TestASlowSharedReadIsRacedOnlyOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west := newMirroredWithTasks(t, "t", "z")
 		var canceled atomic.Int32
 		west.setHook(func(ctx context.Context, method, _ string) error {
@@ -252,7 +252,7 @@ func TestASlowSharedReadIsRacedOnlyOnce(t *testing.T) {
 }
 
 func TestAReadThatWasLeftKeepsItsLimitAndEndsWithRun(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west := newMirroredWithTasks(t, "t", "z")
 		h := newHang(t, false)
 		west.setHook(h.in("ReadConfigs"))
@@ -270,7 +270,7 @@ func TestAReadThatWasLeftKeepsItsLimitAndEndsWithRun(t *testing.T) {
 }
 
 func TestLivenessFailsWhileRunCannotEndForACallThatWasLeft(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		west := newMirroredWithTasks(t, "t", "z")
 		h := newHang(t, true)
 		defer h.end()
@@ -341,7 +341,7 @@ func TestAVerbWaitsForALateWriteOfItsOffsets(t *testing.T) {
 
 // The shared writes honour their timeout. Those for each topic alone then ignore it, outside WriteTask.
 func TestAPromotionNamesALateWriteOfItsTopicAlone(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		topics := []string{"t1", "t2", "t3"}
 		west, tasks, _ := newSyncedTopics(t, topics...)
 		shared, alone := newHang(t, false), newHang(t, true)

@@ -2,16 +2,16 @@ package host_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func TestLegalGroupNameInAFilterOfAHost(t *testing.T) {
 	for _, group := range []string{"change-metrics", "$Default"} {
 		t.Run(group, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				east, west := newBrokers(t)
 				west.link("consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
 					{"name":"g","patternType":"LITERAL","filterType":"INCLUDE"},{"name":"`+group+`","patternType":"LITERAL","filterType":"INCLUDE"}]}`)

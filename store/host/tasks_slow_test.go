@@ -10,9 +10,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -210,7 +210,7 @@ func (s *copying) isSynced(topic string, groups int, offset int64) (is bool) {
 
 // All offsets need 6.4 seconds, and the consumers keep committing.
 func TestEveryGroupGetsItsOffsetsOnADisk(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const groups, partitions = 40, 32
 		east, west := newCopying(t, func(_, west *copying) {
 			newSlowTasks(west, map[string]callCost{"commit": {unit: 5 * time.Millisecond}})
@@ -236,7 +236,7 @@ func TestSlowWorkEnds(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(testsize.Of(1, 40)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { checkSlowWorkEnds(t, rand.New(rand.NewPCG(seed, 0))) })
+			synctest.Test(t, func(t *testing.T) { checkSlowWorkEnds(t, rand.New(rand.NewPCG(seed, 0))) })
 		})
 	}
 }
@@ -346,7 +346,7 @@ func TestATaskNamesTheLimitThatOneUnitMisses(t *testing.T) {
 			continue
 		}
 		t.Run(call, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				var tasks *slowTasks
 				east, west := newCopying(t, func(_, west *copying) { tasks = newSlowTasks(west, nil) }, syncAllGroups...)
 				east.fill("t", 0, 3, 100)
@@ -427,7 +427,7 @@ func TestATopicThatHangsHoldsUpNoTaskOfOthers(t *testing.T) {
 
 // A commit for t and z hangs in t. When it goes on, z has newer offsets.
 func TestAWriteThatWasLeftChangesNoOtherTopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) }, syncAllGroups...)
 		for _, topic := range []string{"t", "z"} {
 			east.fill(topic, 0, 9, 100)
@@ -482,7 +482,7 @@ func TestALastSyncOnASlowLog(t *testing.T) {
 }
 
 func TestANewTopicGetsItsConfigsBesideOneWhoseReadTimesOut(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { newSlowTasks(west, nil) })
 		west.setHook(newHang(t, false).in("ReadConfigs"))
 		for _, topic := range []string{"t", "z"} {

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -124,7 +124,7 @@ func TestWhatIsNoAlarmForAPausedTopic(t *testing.T) {
 }
 
 func TestPausedTopicsAreDescribedAtALimitedRate(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		topics := numberedTopics("t", 200)
 		for _, topic := range topics {

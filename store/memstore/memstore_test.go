@@ -11,7 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/internal/backendtest"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
@@ -363,7 +362,7 @@ func page(t *testing.T, s kv.Backend, r kv.Range) kv.Page {
 }
 
 func TestLeaseEndsWithItsTTL(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := memstore.New(nil)
 		lease, err := s.Grant(t.Context(), time.Minute)
 		if err != nil {

@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/resttest"
 )
@@ -22,7 +22,7 @@ func mirrorWithOffsets(w *clustertest.T) {
 }
 
 func TestRequestForAGroupFollowsTheClock(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := clustertest.NewT(t, "east", "west")
 		w.SetPace(clustertest.Pace{Clock: time.Now})
 		handler := resttest.Handler(w.World, nil)

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -78,7 +78,7 @@ func TestAwaitIdle(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				m, clusters := linkedPair(t, c.configs...)
 				if c.prepare != nil {
 					if err := c.prepare(t, m); err != nil {
@@ -96,7 +96,7 @@ func TestAwaitIdle(t *testing.T) {
 }
 
 func TestAwaitIdleEndsWithItsContext(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		_, clusters := linkedPair(t)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -246,7 +246,7 @@ func TestAllChecksRunInVirtualTime(t *testing.T) {
 		t.Skip("rapid makes fewer checks")
 	}
 	settings(t, "checks", "2")
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		system := &slow{model: right(t)}
 		Run(t, system, nil)
 		if system.resets != 10 {

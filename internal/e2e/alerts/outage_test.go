@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -29,7 +29,7 @@ func TestTheAlertOfThreeHostsLastsAsLongAsTheOutage(t *testing.T) {
 	// With one topic, the link's host may have none.
 	for _, topics := range []string{"orders", "payments", "refunds", "audit", "a b c d e f g h i j k l"} {
 		t.Run(topics, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				scrapes := failuresInOutage(t, strings.Fields(topics))
 				for lateHost := range hostCount {
 					sums := sumOfJob(scrapes, lateHost)

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	storehost "github.com/clusterlink-go/clusterlink/store/host"
@@ -35,7 +35,7 @@ func checkCopier(t *testing.T, dir string, recorded time.Time) {
 	readJSON(t, dir+"logs.json", &logs)
 	readJSON(t, dir+"answers.json", &want)
 
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(recorded))
 		east, west := openServers(t, dir, logs)
 		servers := map[string]*server{"east": east, "west": west}

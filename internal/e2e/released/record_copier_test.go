@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/boltstore"
@@ -65,7 +65,7 @@ func goOnAfterVerbs(t *testing.T, dir string) map[string]string {
 	readJSON(t, dir+"/logs.json", &logs)
 
 	got := map[string]string{}
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Hour) // the recording began when its bubble did, and took less
 		east, west := openServers(t, dir+"/", logs)
 		describe := func(when string) {
@@ -101,7 +101,7 @@ func recordCopier(t *testing.T, dir string) {
 
 	var east, west *server
 	messages := messageLog{answers: map[string]string{}}
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		backend, err := boltstore.Open(dir+"/store.db", nil)
 		must(t, err)
 		t.Cleanup(func() { must(t, backend.Close()) })

@@ -11,7 +11,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm/work"
 	"github.com/clusterlink-go/clusterlink/internal/examples/controlplane"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -33,7 +32,7 @@ func reverse(ctx context.Context, db *controlplane.Table, brokers *controlplane.
 
 // The example's own broker and transport take a topic through a reversal, a failover and a restore.
 func TestLifeOfATopic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer time.Sleep(time.Second) // for the loop to end
 		defer cancel()

@@ -10,11 +10,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/examples/controlplane"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -43,7 +43,7 @@ type looping struct {
 
 // withLoops runs a test in virtual time, once the mirror topic orders has its log.
 func withLoops(t *testing.T, idleTopics int, test func(*looping)) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := &looping{t: t}
 		l.east = controlplane.NewServer("east", l.transportTo(&l.west))
 		l.west = controlplane.NewServer("west", l.transportTo(&l.east))

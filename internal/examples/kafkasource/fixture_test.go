@@ -2,9 +2,9 @@ package kafkasource_test
 
 import (
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -29,7 +29,7 @@ func newFake(t *testing.T, opts ...kfake.Opt) *kfake.Cluster {
 // inVirtualTime runs a test that waits for a timeout, with a fake cluster and a client of it. In real time, a busy
 // machine would let other timeouts end too.
 func inVirtualTime(t *testing.T, opts []kfake.Opt, test func(*testing.T, *kfake.Cluster, *kafkasource.Cluster)) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var network kfake.VirtualNetwork
 		fake := newFake(t, append(opts, kfake.ListenFn(network.Listen))...)
 		test(t, fake, connect(t, fake, kgo.Dialer(network.DialContext)))

@@ -11,11 +11,11 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -40,7 +40,7 @@ type slowSource struct {
 }
 
 func withSlowSource(t *testing.T, partitions int32, test func(*testing.T, *slowSource)) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // for the answers under way
 		s := &slowSource{t: t}
 		s.fake = newFake(t, kfake.SeedTopics(partitions, "orders"), kfake.ListenFn(s.network.Listen))
@@ -318,7 +318,7 @@ func TestTooShortAWaitForTieredStorageIsNamed(t *testing.T) {
 }
 
 func TestOneUnreachableLeaderIsNamed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // for the answers under way
 		s := &slowSource{t: t}
 		s.fake = newFake(t, kfake.NumBrokers(2), kfake.Ports(9092, 9093), kfake.SeedTopics(2, "orders"), kfake.ListenFn(s.network.Listen))

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/examples/kafkasource"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -27,7 +27,7 @@ import (
 func TestOffsetsAreCopiedBesideASilentBroker(t *testing.T) {
 	for _, brokers := range []int{2, 3, 6} {
 		t.Run(fmt.Sprint(brokers, " brokers"), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				s := newSilentSource(t, brokers)
 				groups := s.groupsOn(s.answering...)
 				s.commit(1, groups...)
@@ -50,7 +50,7 @@ func TestOffsetsAreCopiedBesideASilentBroker(t *testing.T) {
 }
 
 func TestPromotionWaitsForTheGroupsOfASilentBroker(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSilentSource(t, 3)
 		s.awaitOffsets("orders", "[0] [10]")
 		s.isSilent.Store(true)

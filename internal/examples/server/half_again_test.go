@@ -2,17 +2,17 @@ package main
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // The steps of "If the half is INBOUND" in RECOVERY.md work on real hosts too. East mirrors orders, and its promotion
 // copies the last records and offsets although west has no half.
 func TestBothHalvesCreatedAgain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		createHalves := func() {
 			for _, request := range shapes["bidirectional with an INBOUND half"] {

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -366,7 +366,7 @@ func TestAMirrorTopicBeginsAtItsStartOffset(t *testing.T) {
 
 // Both clusters run their cleaner. The mirror topic loses old records only when its source does.
 func TestRetention(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		east, west := c.clusters["east"], c.clusters["west"]
 		c.check(east.create(t.Context(), "orders", 1, map[string]string{"retention.ms": "60000"}))
@@ -387,7 +387,7 @@ func TestRetention(t *testing.T) {
 }
 
 func TestAMirrorTopicIsCompactedOnlyWhenItNeedsIt(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		ctx, east, west := t.Context(), c.clusters["east"], c.clusters["west"]
 		c.check(east.create(ctx, "orders", 1, map[string]string{"cleanup.policy": "compact"}))
@@ -408,7 +408,7 @@ func TestAMirrorTopicIsCompactedOnlyWhenItNeedsIt(t *testing.T) {
 }
 
 func TestATopicThatHangsDoesNotStopTheCleaner(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		ctx, east := t.Context(), c.clusters["east"]
 		c.check(errors.Join(east.create(ctx, "hangs", 1, nil), east.create(ctx, "orders", 1, map[string]string{"retention.ms": "5000"})))

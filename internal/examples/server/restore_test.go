@@ -2,15 +2,15 @@ package main
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Only east's cleaner has run. If the restore emptied the topic, east would copy the expired record back.
 func TestARestoreKeepsATopicThatLacksOnlyExpiredRecords(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		east := c.clusters["east"]
 		c.check(east.create(t.Context(), "orders", 1, map[string]string{"retention.ms": "60000"}))

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -50,7 +50,7 @@ func TestAPIWithoutTasks(t *testing.T) {
 	opts.Configs = slices.Concat(opts.Configs, []string{
 		"auto.create.mirror.topics.enable", "false", "consumer.offset.sync.enable", "false", "acl.sync.enable", "false",
 	})
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		servertest.Run(t, &withoutTasks{system{t: t, stop: func() {}}}, &opts)
 	})
 }

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strconv"
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/servertest"
 )
 
@@ -57,7 +57,7 @@ func TestAPIAfterRareCalls(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				if err := servertest.Replay(t.Context(), &system{t: t, stop: func() {}}, bytes.NewReader(calls), options); err != nil {
 					t.Error(err)
 				}

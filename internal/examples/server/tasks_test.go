@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/examples/server/memlog"
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -18,7 +18,7 @@ import (
 
 // Other changes hold the topic whenever it is free, as the appends of a backlog do.
 func TestTheOffsetsOfATopicAreCommittedInOneTurn(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		c.mirror("destination-initiated")
 		ctx, west := t.Context(), c.clusters["west"]
@@ -53,7 +53,7 @@ func TestTheOffsetsOfATopicAreCommittedInOneTurn(t *testing.T) {
 }
 
 func TestTasks(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := startClient(t)
 		post := func(path string) {
 			t.Helper()

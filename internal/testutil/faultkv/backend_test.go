@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -115,7 +115,7 @@ func TestScannedRecordsAreCounted(t *testing.T) {
 }
 
 func TestADelayedCallMeetsALaterFault(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		b := faultkv.New(storeWith(t))
 		b.Delay(faultkv.Get, time.Minute)
 		time.AfterFunc(59*time.Second, func() { b.Fail(faultkv.Requests, errFault) })

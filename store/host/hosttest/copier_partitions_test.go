@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -108,7 +108,7 @@ func TestFaultsOfMultiPartitionLogs(t *testing.T) {
 		{"the entries get the last offsets", "logs/compaction", "does not copy several partitions at once"},
 	} {
 		t.Run(p.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { p.mustBeFound(t, openMultiLogs, optionsOfRules()) })
+			synctest.Test(t, func(t *testing.T) { p.mustBeFound(t, openMultiLogs, optionsOfRules()) })
 		})
 	}
 }
@@ -117,7 +117,7 @@ func TestFaultsOfMultiPartitionLogs(t *testing.T) {
 func TestARightMultiPartitionLogPasses(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"logs/guards", "logs/compaction"} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			if err := checkNamed(name).runOn(t.Context(), openMultiLogs(""), optionsOfRules()); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -64,7 +64,7 @@ func TestFaultsOfServersWithACopier(t *testing.T) {
 			continue
 		}
 		t.Run(p.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { p.mustBeFound(t, openRuleBreakers, optionsOfRules()) })
+			synctest.Test(t, func(t *testing.T) { p.mustBeFound(t, openRuleBreakers, optionsOfRules()) })
 		})
 	}
 }
@@ -77,7 +77,7 @@ func TestAServerThatKeepsTheRulesPasses(t *testing.T) {
 		names = append(names, p.check)
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			if err := checkNamed(name).runOn(t.Context(), openRuleBreakers(""), optionsOfRules()); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -149,7 +149,7 @@ func TestAnEndThatPassesARecordIsFound(t *testing.T) {
 		"Append sets the end first":           rule + "west does not return offset",
 	} {
 		t.Run(style, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				err := ends.runOn(t.Context(), openSyncing(style), &Options{Timeout: time.Second, Quiet: 20 * time.Millisecond, Host: true})
 				if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 					t.Errorf("the result is %v, want %q", err, cmp.Or(want, "none"))
@@ -161,7 +161,7 @@ func TestAnEndThatPassesARecordIsFound(t *testing.T) {
 
 func TestTheCheckOfTheFenceChecksEnds(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		planted{"only in compacted topics", "fence", "an end must never pass a record"}.mustBeFound(t, openSyncing, optionsOfRules())
 	})
 }
@@ -210,7 +210,7 @@ func TestACutThatHidesItsRecordsIsFound(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			open := func(string) Open { return openHiding(keeps) }
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				planted{name, "logs/compaction", "a cut must remove the records"}.mustBeFound(t, open, optionsOfRules())
 			})
 		})

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -62,7 +62,7 @@ func findInVirtualTime(t *testing.T, open func(string) Open, faults []planted) {
 			continue
 		}
 		t.Run(p.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { p.mustBeFound(t, open, &impatient) })
+			synctest.Test(t, func(t *testing.T) { p.mustBeFound(t, open, &impatient) })
 		})
 	}
 }
@@ -72,7 +72,7 @@ var impatient = Options{Timeout: 2 * time.Second, Quiet: 100 * time.Millisecond}
 // Otherwise each planted fault would seem to be found. The Timeout is shorter than the time that Run needs to fail a topic.
 func TestRightServersPassWithTheOptionsOfFaults(t *testing.T) {
 	for name, open := range map[string]Open{"histories": openFull(""), "replacements": openFull(""), "logs/epochs": openLogs("")} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			opts := impatient
 			opts.short = true
 			if err := checkNamed(name).runOn(t.Context(), open, &opts); err != nil {
@@ -191,7 +191,7 @@ func TestFaultsAtLocks(t *testing.T) {
 
 // On a busy machine, Run may call Drain only after the quiet time.
 func TestWrongDrainIsFoundIfItIsCalledLate(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx := t.Context()
 		p, err := openPair(ctx, openFull("an outage is the end of the log"), Options{Timeout: time.Minute, Quiet: time.Millisecond})
 		if err != nil {
@@ -217,7 +217,7 @@ func TestWrongDrainIsFoundIfItIsCalledLate(t *testing.T) {
 }
 
 func TestResumeWaitsForALateFetch(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx := t.Context()
 		p, err := openPair(ctx, openFull(""), Options{Timeout: time.Minute, Quiet: time.Millisecond})
 		if err != nil {

@@ -5,9 +5,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 )
 
 func TestWhichLogsCanStillBecomeRight(t *testing.T) {
@@ -39,7 +38,7 @@ func TestFinalDifferencesDoNotWaitForTheTimeout(t *testing.T) {
 		{"Stop aborts no transaction", "logs/transactions", "is still open"},
 	} {
 		t.Run(p.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeoutCause(t.Context(), 10*time.Second, errors.New("the check still waits"))
 				defer cancel()
 				if err := checkNamed(p.check).runOn(ctx, openLogs(p.fault), nil); err == nil || !strings.Contains(err.Error(), p.message) {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
 )
@@ -15,7 +15,7 @@ import (
 // The waits of a default run must leave time for its work within 10 seconds. The checks in real time wait about 1.5 more.
 func TestLogServerPasses(t *testing.T) {
 	t.Parallel()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
 		err := runAll(t.Context(), openLogs(""), &Options{short: testing.Short() || !testsize.Full()}, slices.DeleteFunc(slices.Clone(checks), needsRealTime), func(name string, run func() error) {
 			if err := run(); err != nil && name != "tasks/acls" && name != "positions" {
@@ -39,7 +39,7 @@ func TestOtherLogServersPass(t *testing.T) {
 	for name, offered := range map[string]bool{
 		"logs/start": true, "logs/guards": true, "logs/compaction": true, "logs/epochs": false, "logs/timestamp": false, "logs/transactions": false,
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			if err := checkNamed(name).runOn(t.Context(), open, nil); offered && err != nil || !offered && !isSkipped(err) {
 				t.Errorf("%s: %v", name, err)
 			}

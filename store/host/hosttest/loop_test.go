@@ -4,10 +4,10 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
@@ -123,7 +123,7 @@ func TestFaultsOfLoops(t *testing.T) {
 	}
 	for _, p := range faults {
 		t.Run(p.fault, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { p.mustBeFound(t, openBatches, nil) })
+			synctest.Test(t, func(t *testing.T) { p.mustBeFound(t, openBatches, nil) })
 		})
 	}
 }
@@ -141,7 +141,7 @@ func TestAWrongOrderOfDescriptionsIsFound(t *testing.T) {
 
 // A server that moves to host.New usually lacks this field first.
 func TestAMissingFieldIsNamed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		open := openCopiers(func(log fakeplane.Stored) host.Log { return log })
 		err := checkNamed("fetch").runOn(t.Context(), func(ctx context.Context, eastCluster, westCluster *store.Cluster) (Server, Server, error) {
 			east, west, err := open(ctx, eastCluster, westCluster)

@@ -6,16 +6,16 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 )
 
 func TestALongWaitMakesFewTriesAndSeesALateSuccess(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := &side{Options: Options{Timeout: 30 * time.Second}}
 		began, tries := time.Now(), 0
 		err := s.eventually(t.Context(), func(context.Context) error {
@@ -125,7 +125,7 @@ func TestAFailedStopIsReportedOnlyIfNothingElseWas(t *testing.T) {
 // onLogs runs a test in virtual time, with a source that has two records, and its mirror topic.
 func onLogs(t *testing.T, test func(ctx context.Context, source, mirror log) error) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		run := func(ctx context.Context, p *pair) error {
 			source, mirror := p.logsOf(mainRoute, "parts")
 			err := inOrder(ctx, source.create("a", "b"), mirror.createMirror, mirror.becomes(link.MirrorActive))

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -119,7 +119,7 @@ func TestGatesOfSeveralProcesses(t *testing.T) {
 		mustPass(t, openTwoProcesses(false), Options{short: !testsize.Full()})
 	})
 	t.Run("without it", func(t *testing.T) {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			const want = "accepts a record after Fence has returned"
 			err := checkNamed("histories").runOn(t.Context(), openTwoProcesses(true), &Options{short: true})
 			if err == nil || !strings.Contains(err.Error(), want) {

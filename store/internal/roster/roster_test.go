@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -26,7 +26,7 @@ type cluster struct {
 func runCase(t *testing.T, name string, run func(*testing.T, *cluster)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
-		bubble.Test(t, func(t *testing.T) { run(t, &cluster{t: t, store: memstore.New(nil)}) })
+		synctest.Test(t, func(t *testing.T) { run(t, &cluster{t: t, store: memstore.New(nil)}) })
 	})
 }
 

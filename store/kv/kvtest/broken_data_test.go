@@ -11,9 +11,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -32,7 +32,7 @@ type rareFault struct {
 func TestRareFaultsAreFound(t *testing.T) {
 	for _, c := range slices.Concat(rareReads(), rareCommits(), rareWatches()) {
 		t.Run(c.name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				wantFailure(t, firstFailure(c.foundBy, opener(c.make), kvtest.Caps{Compact: compact, Reopen: same}), c.says)
 			})
 		})
@@ -83,7 +83,7 @@ func readInChunks(size int, reorder func(order []int, keys []string)) func() *br
 
 // A batch need not be of one revision.
 func TestChunksInOrderPass(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		inOrder := readInChunks(100, func([]int, []string) {})
 		if err := firstFailure("concurrent-get-all-many", opener(inOrder), kvtest.Caps{}); err != nil {
 			t.Error(err)
@@ -515,7 +515,7 @@ func TestWrongLeasesAreFound(t *testing.T) {
 		}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				wantFailure(t, firstFailure("C21", func(tb kvtest.TB) kv.Backend {
 					c.leases.Store = open(tb).(*memstore.Store)
 					return c.leases

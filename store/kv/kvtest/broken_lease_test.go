@@ -5,9 +5,9 @@ import (
 	"net"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -45,7 +45,7 @@ func (s *session) Close() error {
 func TestLeaseThatEndsWithItsHandleIsFound(t *testing.T) {
 	for name, delay := range map[string]time.Duration{"at once": 0, "soon after": 10 * time.Millisecond} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				first := session{Store: open(t).(*memstore.Store), delay: delay, ends: map[kv.Lease]time.Time{}}
 				second := first
 				err := firstFailure("handles-lease", func(kvtest.TB) kv.Backend { return &first }, kvtest.Caps{
@@ -91,7 +91,7 @@ func TestLeasesAfterReopen(t *testing.T) {
 		{"an expired lease is back", "after Reopen: Renew of an expired lease", func(b *countedLeases) { b.inner["2"] = b.inner["1"] }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				b := &countedLeases{Store: open(t).(*memstore.Store), inner: map[kv.Lease]kv.Lease{}}
 				err := firstFailure("leases-expire-reopen", func(kvtest.TB) kv.Backend { return b }, kvtest.Caps{
 					Reopen: func(kvtest.TB, kv.Backend) kv.Backend {

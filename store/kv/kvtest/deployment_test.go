@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
@@ -71,7 +71,7 @@ func TestOtherHistoryIsDemanded(t *testing.T) {
 		{"only another revision", func(after, newest kv.Revision) bool { return newest != after }, []string{"other-history-level"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				failed := failedCases("other-history", func(tb kvtest.TB) kv.Backend {
 					r := &replaceable{Backend: open(tb), notices: c.notices}
 					r.replaced, r.replace = context.WithCancel(tb.Context())
@@ -86,7 +86,7 @@ func TestOtherHistoryIsDemanded(t *testing.T) {
 }
 
 func TestTimeoutOfTheSuiteIsNamed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		err := firstFailure("other-history-level", func(tb kvtest.TB) kv.Backend {
 			r := &replaceable{Backend: open(tb), notices: func(_, _ kv.Revision) bool { return false }}
 			r.replaced, r.replace = context.WithCancel(tb.Context())
@@ -173,7 +173,7 @@ func (r *remote) Watch(ctx context.Context, prefix string, from kv.Revision) ite
 func TestSilenceIsDemanded(t *testing.T) {
 	for _, stubborn := range []string{"none", "Get", "Commit", "Renew", "Watch"} {
 		t.Run(stubborn, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				failed := failedCases("silent", open, kvtest.Caps{
 					SilenceLimit: 10 * time.Second,
 					OpenAgain: func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
@@ -111,7 +111,7 @@ func TestFaultsBehindShortPagesAreFound(t *testing.T) {
 				}
 				return b
 			}
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				if firstFailure(c.clause, short, kvtest.Caps{Compact: compact}) == nil {
 					t.Errorf("the suite finds that %s holds", c.clause)
 				}

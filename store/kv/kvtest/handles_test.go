@@ -10,8 +10,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
 )
@@ -121,7 +121,7 @@ func TestFlawsAcrossHandles(t *testing.T) {
 		"calls it a success":              "cut-commit",
 	} {
 		t.Run(flaw, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				failed := failedHandleCases(
 					func(tb kvtest.TB) kv.Backend { return &handle{Backend: open(tb), flaw: flaw} },
 					func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
@@ -201,7 +201,7 @@ func TestWatchThatIsCutBeforeItsFirstChange(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				err := firstFailure("cut-watch-before-change", open, kvtest.Caps{
 					OpenAgain: func(_ kvtest.TB, b kv.Backend, wrap func(net.Conn) net.Conn) kv.Backend {
 						return resuming{&handle{Backend: b, wrap: wrap}, c.resume}

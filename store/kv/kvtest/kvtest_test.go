@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/kv/kvtest"
@@ -45,7 +45,7 @@ func checkSome(t *testing.T, open func(kvtest.TB) kv.Backend, caps kvtest.Caps, 
 	if testsize.Full() {
 		return checkInVirtualTime(t, open, caps)
 	}
-	bubble.Test(t, func(*testing.T) {
+	synctest.Test(t, func(*testing.T) {
 		for _, name := range some {
 			err = errors.Join(err, firstFailure(name, open, caps))
 		}
@@ -54,7 +54,7 @@ func checkSome(t *testing.T, open func(kvtest.TB) kv.Backend, caps kvtest.Caps, 
 }
 
 func checkInVirtualTime(t *testing.T, open func(kvtest.TB) kv.Backend, caps kvtest.Caps) (err error) {
-	bubble.Test(t, func(*testing.T) { err = kvtest.Check(open, caps) })
+	synctest.Test(t, func(*testing.T) { err = kvtest.Check(open, caps) })
 	return err
 }
 

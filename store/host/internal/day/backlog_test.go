@@ -2,9 +2,9 @@ package day_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -21,7 +21,7 @@ func skipIfShort(t *testing.T) {
 // Five quiet topics keep up beside the first copy of 600 partitions. After a pause of 10 s, they lack about 10 kB.
 func TestQuietTopicsDoNotWaitForARoundOfABacklog(t *testing.T) {
 	skipIfShort(t)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := (&day{costs: line(10 * MB)}).start(t)
 		quiet, old := d.create("quiet", 5, 2), d.create("old", 50, 12)
 		d.mirror(quiet)
@@ -80,11 +80,11 @@ func TestAReversalCopiesABacklogAsFastAsAMirror(t *testing.T) {
 	}
 
 	var alone, reversed time.Duration
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d, all := resumeWithBacklog(t)
 		alone = d.await("the backlog is copied", func() bool { return d.missing(all) == 0 })
 	})
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d, all := resumeWithBacklog(t)
 		reversed = d.stopBy(link.ReverseAndStart, all)
 	})
@@ -111,7 +111,7 @@ func startWithBystanders(t *testing.T) (d *day, quiet, modest, old topics) {
 func TestAFewDeepPartitionsOfABacklogRaiseNoAlarm(t *testing.T) {
 	skipIfShort(t)
 	testsize.NeedsFull(t)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d, _, _, old := startWithBystanders(t)
 		d.fill(topics{old.names[:1], old.partitions}, 12, 900*kB)
 		d.fill(topics{old.names[1:], old.partitions}, 50, 30*kB)
@@ -139,7 +139,7 @@ func TestTheWaitBesideABacklogOfLargeEntries(t *testing.T) {
 		"quiet partitions lack more records":  {pause: 60 * sec, quietWait: 100 * sec},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				d, quiet, modest, old := startWithBystanders(t)
 				d.fill(old, 20, MB)
 				d.mirror(old)

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -14,7 +14,7 @@ import (
 func run(t *testing.T, name string, test func(*testing.T)) {
 	t.Run(name, func(t *testing.T) {
 		t.Parallel()
-		bubble.Test(t, test)
+		synctest.Test(t, test)
 	})
 }
 
@@ -48,7 +48,7 @@ func TestABacklogLeavesTheSourcesDiskToItsProducers(t *testing.T) {
 }
 
 func TestAFailoverLeavesOnlyTheLastRecordsBehind(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := (&day{costs: usual()}).start(t)
 		busy := d.create("busy", 1, 12)
 		d.mirror(busy)
@@ -159,7 +159,7 @@ func TestTheRateOfABacklog(t *testing.T) {
 }
 
 func TestAHotTopicDoesNotWaitForManySmallOnes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := (&day{costs: costs{sync: 2 * ms, describe: 500 * us, read: 3 * ms, roundTrip: 20 * ms}}).start(t)
 		n := testsize.Of(250, 500)
 		hot, small := d.create("hot", 1, 3), d.create("small", n, 1)
@@ -183,7 +183,7 @@ func TestAHotTopicDoesNotWaitForManySmallOnes(t *testing.T) {
 
 // A pass over these topics needs longer than replica.fetch.wait.max.ms, so a quicker one would be repeated more often.
 func TestAnIdleLinkIsServedWithoutHaste(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := (&day{costs: costs{describe: 20 * ms, roundTrip: 20 * ms}}).start(t)
 		quiet := d.create("quiet", 200, 1)
 		d.mirror(quiet)
@@ -292,7 +292,7 @@ func TestABacklogThatFillsTheDisk(t *testing.T) {
 
 func TestTheComparisonAfterARestart(t *testing.T) {
 	testsize.NeedsFull(t)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := &day{costs: usual()}
 		d.lineRate = 10 * MB
 		d.start(t)
@@ -317,7 +317,7 @@ func TestTheComparisonAfterARestart(t *testing.T) {
 
 // The load is steady, so a lag that is some seconds old is as good as a new one.
 func TestTheLagOfABusyTopicIsAboutTrue(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := &day{costs: usual()}
 		d.sync = 10 * ms
 		d.start(t)

@@ -5,9 +5,9 @@ import (
 	"flag"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
@@ -151,7 +151,7 @@ func TestFigures(t *testing.T) {
 	}
 	for _, l := range steadyLoads {
 		for _, syncsOnce := range []bool{false, true} {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				delays, floor := l.play(t, syncsOnce, 40*sec)
 				fmt.Printf("figures: %v/syncsOnce=%t %d %d %d\n", l, syncsOnce, delays.percentile(50), delays.percentile(99), floor)
 			})
@@ -161,7 +161,7 @@ func TestFigures(t *testing.T) {
 
 // A cleaning waits for its own description, and for the one that is under way.
 func TestACleaningPausesItsTopicForTwoDescriptionsAtMost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d, busy := compactedLoad.start(t, true)
 		time.Sleep(sec)
 		began := time.Now()
@@ -211,7 +211,7 @@ func TestLiveTopicsBesideABatchThatOverloadsTheLine(t *testing.T) {
 
 // Small bursts let the answers grow, and then a large one comes.
 func TestLiveTopicsBesideALargeBurstAfterSmallOnes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := &day{costs: usual()}
 		d.lineRate, d.roundTrip = 2*MB, 70*ms
 		d.start(t)

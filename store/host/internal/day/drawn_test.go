@@ -6,9 +6,9 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -91,7 +91,7 @@ func TestADrawnDay(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			t.Logf("%+v", drawn)
-			bubble.Test(t, drawn.play)
+			synctest.Test(t, drawn.play)
 		})
 	}
 	for n := range *cases {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -238,7 +238,7 @@ func TestTheGrid(t *testing.T) {
 				}
 				t.Run(name, func(t *testing.T) {
 					var f cellFigures
-					bubble.Test(t, func(t *testing.T) { f = c.play(t) })
+					synctest.Test(t, func(t *testing.T) { f = c.play(t) })
 					t.Log(f)
 					c.wantLaws(t, f, alone)
 					if e == noEvent {

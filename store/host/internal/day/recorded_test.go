@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
@@ -133,7 +133,7 @@ func TestAFixedDayIsNoWorseThanRecorded(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var runs []figures
 			for seed := range uint64(5) {
-				bubble.Test(t, func(t *testing.T) { runs = append(runs, c.play(t, seed)) })
+				synctest.Test(t, func(t *testing.T) { runs = append(runs, c.play(t, seed)) })
 			}
 			got := summarize(runs)
 			t.Log(got)

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/internal/sleep"
-	"github.com/clusterlink-go/clusterlink/internal/testutil/bubble"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -153,7 +153,7 @@ func onCopiers(t *testing.T, test func(*testing.T, *copiers)) {
 		topics /= 20
 	}
 	t.Run(fmt.Sprint(topics), func(t *testing.T) {
-		bubble.Test(t, func(t *testing.T) { test(t, newCopiers(t, regions(1, topics))) })
+		synctest.Test(t, func(t *testing.T) { test(t, newCopiers(t, regions(1, topics))) })
 	})
 }
 
