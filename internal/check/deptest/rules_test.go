@@ -3,7 +3,6 @@ package deptest
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -15,30 +14,25 @@ const ourPath = tree.Module + "/"
 // TestRulesBite plants one violation each and looks whether its rule says so;
 // the same tree without it must pass.
 func TestRulesBite(t *testing.T) {
-	table := map[string][]string{
-		"link":        {btree},
-		"fsm":         {"link", looplab},
-		"store":       {"link", "fsm"},
-		"cmd":         {ours},
-		"fsm/fsmtest": {"fsm", rapid},
-
-		"link/internal/y": {},
-	}
 	clean := map[string]string{
-		"link/a.go": "// Package link is one.\npackage link\n\nimport \"" + btree + "\"\n\n" +
-			"type ID string\n\nvar table = map[string]int{}\n\nfunc F() { table := map[int]int{}; table[1] = 2; var d btree.PathHint; _ = d }\n",
+		"link/a.go": "// Package link is one.\npackage link\n\n" +
+			"type ID string\n\nvar table = map[string]int{}\n\nfunc F() { table := map[int]int{}; table[1] = 2 }\n",
 		"fsm/machine.go":     "// Package fsm is one.\npackage fsm\n\nimport lab \"" + looplab + "\"\n\ntype M struct{ m *lab.FSM }\n\nfunc MustNew() { panic(1) }\n",
 		"store/clock.go":     "// Package store is one.\npackage store\n\nimport \"time\"\n\nfunc now() time.Time { return time.Now() }\n",
 		"cmd/main.go":        "// Command cmd is one.\npackage main\n\nimport (\n\t\"os\"\n\n\t_ \"" + ourPath + "store\"\n)\n\nfunc main() { os.Exit(1) }\n",
 		"fsm/fsmtest/kit.go": "// Package fsmtest is one.\npackage fsmtest\n\nimport (\n\t\"testing\"\n\n\t\"" + rapid + "\"\n)\n\nfunc G(testing.TB) *rapid.Generator[int] { return nil }\n",
 		"internal/x/x.go":    "// Package x is one.\npackage x\n\nimport _ \"net/http\"\n",
 
-		"link/internal/y/y.go": "// Package y is one.\npackage y\n",
+		"link/internal/y/y.go":   "// Package y is one.\npackage y\n",
+		"internal/up/up.go":      "// Package up is one.\npackage up\n\nimport _ \"" + ourPath + "fsm\"\n",
+		"validate/a.go":          "// Package validate is one.\npackage validate\n\nimport _ \"" + ourPath + "link\"\n",
+		"store/memstore/a.go":    "// Package memstore is one.\npackage memstore\n\nimport \"" + btree + "\"\n\nfunc F() { var d btree.PathHint; _ = d }\n",
+		"internal/testutil/a.go": "// Package testutil is one.\npackage testutil\n",
 	}
 	all := func(tr *tree.Tree) []string {
 		var wrong []string
 		for _, rule := range []func(*tree.Tree) []string{
-			func(tr *tree.Tree) []string { return arrows(tr, table) },
+			crossedLayers, forbiddenLibraries, testCodeInPrograms,
 			faultsOutsideTests, looplabFile, clockFile, initFuncs, panics, assignedVars, leaks, undocumented,
 			linkctlInLibrary, upwardFromLink, deprecated,
 			func(tr *tree.Tree) []string { return machinePaths(t, tr.Root) },
@@ -52,11 +46,15 @@ func TestRulesBite(t *testing.T) {
 	}
 	imp := func(p string) string { return "package link\n\nimport _ \"" + p + "\"\n" }
 	for _, tc := range []struct{ name, file, src, want string }{
-		{"upward arrow", "link/b.go", imp(ourPath + "fsm"), "not an arrow"},
-		{"upward arrow of an internal package", "link/internal/y/b.go", "package y\n\nimport _ \"" + ourPath + "link\"\n", "not an arrow"},
-		{"sibling of a kit", "store/b.go", "package store\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "not an arrow"},
-		{"kit in a command", "cmd/b.go", "package main\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "not an arrow"},
-		{"internal in production", "link/b.go", imp(ourPath + "internal/x"), "not an arrow"},
+		{"upward arrow", "link/b.go", imp(ourPath + "fsm"), "link: needs fsm, which is not below it"},
+		{"upward arrow of an internal package", "link/internal/y/b.go", "package y\n\nimport _ \"" + ourPath + "fsm\"\n", "not below it"},
+		{"upward through an internal package", "link/b.go", imp(ourPath + "internal/up"), "link: needs fsm"},
+		{"rules in the state machines", "fsm/b.go", "package fsm\n\nimport _ \"" + ourPath + "validate\"\n", "fsm: needs validate"},
+		{"state machines in the rules", "validate/b.go", "package validate\n\nimport _ \"" + ourPath + "fsm\"\n", "validate: needs fsm"},
+		{"kit in production", "store/b.go", "package store\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "only for tests"},
+		{"kit in a command", "cmd/b.go", "package main\n\nimport _ \"" + ourPath + "fsm/fsmtest\"\n", "only for tests"},
+		{"fixture in a kit", "fsm/fsmtest/b.go", "package fsmtest\n\nimport _ \"" + ourPath + "internal/testutil\"\n", "only for tests"},
+		{"transport through an internal package", "link/b.go", imp(ourPath + "internal/x"), "banned"},
 		{"faults outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/testutil/faultkv\"\n", "only for tests"},
 		{"fake peer outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "internal/testutil/fake\"\n", "only for tests"},
 		{"fake plane outside a test", "internal/x/b.go", "package x\n\nimport _ \"" + ourPath + "store/host/internal/fakeplane\"\n", "only for tests"},
@@ -69,8 +67,6 @@ func TestRulesBite(t *testing.T) {
 		{"net/http", "cmd/b.go", "package main\n\nimport _ \"net/http\"\n", "banned"},
 		{"rand v2", "link/b.go", imp("math/rand/v2"), "banned"},
 		{"os", "link/b.go", imp("os"), "only commands"},
-		{"unlisted package", "new/n.go", "// Package new is one.\npackage new\n", "not in the table"},
-		{"missing package", "store/clock.go", "", "not on disk"},
 		{"second looplab file", "fsm/b.go", "package fsm\n\nimport _ \"" + looplab + "\"\n", "want one file"},
 		{"looplab elsewhere", "fsm/machine.go", "// Package fsm is one.\npackage fsm\n", "want one file"},
 		{"clock in link", "link/b.go", "package link\n\nimport clk \"time\"\n\nvar t0 = clk.Now()\n", "time is an argument"},
@@ -101,51 +97,13 @@ func TestRulesBite(t *testing.T) {
 	for _, tc := range []struct{ name, file, src string }{
 		{"path in a test", "link/b_test.go", "package link\n\nconst dir = \"/home/x\"\n"},
 		{"URL", "link/b.go", "package link\n\nconst u = \"https://example.com/home/page\"\n"},
-		{"unexported field and method", "link/b.go", "package link\n\nimport \"" + btree + "\"\n\ntype S struct{ v btree.PathHint }\n\nfunc (s *S) f(btree.PathHint) {}\n"},
+		{"unexported field and method", "store/memstore/b.go", "package memstore\n\nimport \"" + btree + "\"\n\ntype S struct{ v btree.PathHint }\n\nfunc (s *S) f(btree.PathHint) {}\n"},
 		{"log/slog", "link/b.go", imp("log/slog")},
 		{"net/netip", "link/b.go", imp("net/netip")},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			if wrong := all(plant(t, clean, tc.file, tc.src)); len(wrong) > 0 {
 				t.Errorf("called wrong: %q", wrong)
-			}
-		})
-	}
-}
-
-func TestHolesOfTheTableAreFound(t *testing.T) {
-	tr := plant(t, map[string]string{
-		"link/a.go":       "package link\n\nimport (\n\t_ \"" + ourPath + "internal/x\"\n\t_ \"github.com/hashicorp/hcl/v2/hclsyntax\"\n)\n",
-		"link/a_test.go":  "package link\n\nimport _ \"" + rapid + "\"\n",
-		"internal/x/x.go": "package x\n",
-	}, "", "")
-
-	for _, tc := range []struct {
-		name  string
-		table map[string][]string
-		want  []string
-	}{
-		{"none", map[string][]string{"link": {"internal/x", hcl}, "internal/x": {}}, nil},
-		{
-			"no row",
-			map[string][]string{"link": {"internal/x", hcl}},
-			[]string{"link: may import internal/x, which has no row in the table"},
-		},
-		{
-			"unused arrow",
-			map[string][]string{"link": {"internal/x", hcl}, "internal/x": {"link"}},
-			[]string{"internal/x: does not import link; remove it from the row"},
-		},
-		{
-			"dependency of a test",
-			map[string][]string{"link": {"internal/x", hcl, rapid}, "internal/x": {}},
-			[]string{"link: does not import pgregory.net/rapid; remove it from the row"},
-		},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			got := slices.Concat(missingRows(tr, tc.table), unusedPermissions(tr, tc.table))
-			if !slices.Equal(got, tc.want) {
-				t.Errorf("violations %q, want %q", got, tc.want)
 			}
 		})
 	}

@@ -3,7 +3,6 @@ package docgen
 import (
 	"cmp"
 	"fmt"
-	"go/ast"
 	"go/doc"
 	"io/fs"
 	"os"
@@ -145,69 +144,6 @@ func packages(t *testing.T, _ *tree.Tree) string {
 		tables = append(tables, table)
 	}
 	return strings.Join(tables, "\n")
-}
-
-// The groups of internal packages, in order.
-const (
-	forLibrary     = "For the library"
-	forLinkctl     = "For linkctl"
-	forDevelopment = "For development"
-	withClients    = "Examples, and tests with real clients"
-)
-
-// internalGroup returns the group of an internal package, by the public packages that need it.
-func internalGroup(all []repoPackage, p *repoPackage) string {
-	switch {
-	case strings.HasPrefix(p.Path, "internal/e2e") || strings.HasPrefix(p.Path, "internal/examples"):
-		return withClients
-	case isNeededBy(all, p, core, backends, testKits):
-		return forLibrary
-	case isNeededBy(all, p, tools):
-		return forLinkctl
-	}
-	return forDevelopment
-}
-
-// isNeededBy reports whether a public package of these groups imports p, directly or through internal packages.
-func isNeededBy(all []repoPackage, p *repoPackage, groups ...string) bool {
-	literal := strconv.Quote(tree.Module + "/" + p.Path)
-	importsIt := func(f *tree.File) bool {
-		return slices.ContainsFunc(f.AST.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == literal })
-	}
-	return slices.ContainsFunc(all, func(user repoPackage) bool {
-		if !slices.ContainsFunc(user.Files, importsIt) {
-			return false
-		}
-		if user.Kind() == tree.Internal {
-			return isNeededBy(all, &user, groups...)
-		}
-		return slices.Contains(groups, user.group())
-	})
-}
-
-// internalPackages returns the packages that users can't import. Those outside the library and linkctl are only named,
-// because other pages explain them.
-func internalPackages(t *testing.T, _ *tree.Tree) string {
-	t.Helper()
-	all := repository(t)
-	rows, names := map[string]string{}, map[string][]string{}
-	for _, p := range all {
-		if p.Kind() == tree.Internal {
-			group := internalGroup(all, &p)
-			rows[group] += fmt.Sprintf("| `%s` | %s |\n", p.Path, p.purpose(t))
-			names[group] = append(names[group], "`"+p.Path+"`")
-		}
-	}
-
-	text := ""
-	for _, group := range []string{forLibrary, forLinkctl} {
-		text += "| " + group + " | what it does |\n|---|---|\n" + rows[group] + "\n"
-	}
-	text += "| Other | packages |\n|---|---|\n"
-	for _, group := range []string{forDevelopment, withClients} {
-		text += "| " + group + " | " + strings.Join(names[group], ", ") + " |\n"
-	}
-	return text
 }
 
 // purposes says why the root module requires each of its direct dependencies.
