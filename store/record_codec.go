@@ -27,7 +27,7 @@ type field struct {
 }
 
 // codec writes or reads a record. The method fields of a record lists its fields once, in
-// the order of their tags: it calls a function of this file for each.
+// the order of their tags: it calls a method of the codec for each.
 type codec struct {
 	writing bool
 	buf     []byte  // the bytes written, or the bytes after next
@@ -63,14 +63,14 @@ func (c *codec) record(newer []field) ([]byte, error) {
 	fields = append(fields, newer...)
 	slices.SortFunc(fields, func(a, b field) int { return cmp.Compare(a.tag, b.tag) })
 	for _, f := range fields {
-		writeField(&w, f.tag, f.content)
+		w.write(f.tag, f.content)
 	}
 	return w.buf, err
 }
 
 // unknown returns the fields that this program has not read, because a newer one added them.
 func (c *codec) unknown() ([]field, error) {
-	c.readField(math.MaxUint64)
+	c.read(math.MaxUint64)
 	return c.newer, c.err
 }
 
@@ -101,8 +101,8 @@ func (c *codec) advance() {
 	c.next, c.buf = field{tag, c.buf[n+m : end]}, c.buf[end:]
 }
 
-// readField reads a field, nil if it is absent, and keeps the unknown ones before it.
-func (c *codec) readField(tag uint64) []byte {
+// read reads a field, nil if it is absent, and keeps the unknown ones before it.
+func (c *codec) read(tag uint64) []byte {
 	for c.next.tag != 0 && c.next.tag <= tag {
 		f := c.next
 		if c.advance(); f.tag == tag {
@@ -113,8 +113,8 @@ func (c *codec) readField(tag uint64) []byte {
 	return nil
 }
 
-// writeField writes a field, unless it is empty.
-func writeField[T ~string | ~[]byte](c *codec, tag uint64, content T) {
+// write writes a field, unless it is empty.
+func (c *codec) write[T ~string | ~[]byte](tag uint64, content T) {
 	if len(content) > 0 {
 		c.buf = binary.AppendUvarint(c.buf, tag)
 		c.buf = binary.AppendUvarint(c.buf, uint64(len(content)))
@@ -122,20 +122,20 @@ func writeField[T ~string | ~[]byte](c *codec, tag uint64, content T) {
 	}
 }
 
-// textField is a field of characters, or of bytes, which share the record's memory.
-func textField[T ~string | ~[]byte](c *codec, tag uint64, p *T) {
+// text is a field of characters, or of bytes, which share the record's memory.
+func (c *codec) text[T ~string | ~[]byte](tag uint64, p *T) {
 	if c.writing {
-		writeField(c, tag, *p)
+		c.write(tag, *p)
 	} else {
-		*p = T(c.readField(tag))
+		*p = T(c.read(tag))
 	}
 }
 
-// countField is a field of a number from 0 to most.
-func countField[T ~int | ~uint8 | ~uint32 | ~uint64](c *codec, tag uint64, p *T, most uint64) {
+// count is a field of a number from 0 to most.
+func (c *codec) count[T ~int | ~uint8 | ~uint32 | ~uint64](tag uint64, p *T, most uint64) {
 	v, n := uint64(*p), 0
 	if !c.writing {
-		content := c.readField(tag)
+		content := c.read(tag)
 		if content == nil {
 			return
 		}
@@ -150,48 +150,48 @@ func countField[T ~int | ~uint8 | ~uint32 | ~uint64](c *codec, tag uint64, p *T,
 	case !c.writing:
 		*p = T(v)
 	case v > 0:
-		writeField(c, tag, binary.AppendUvarint(make([]byte, 0, binary.MaxVarintLen64), v))
+		c.write(tag, binary.AppendUvarint(make([]byte, 0, binary.MaxVarintLen64), v))
 	}
 }
 
-// flagField is a field that is there or not.
-func flagField(c *codec, tag uint64, p *bool) {
+// flag is a field that is there or not.
+func (c *codec) flag(tag uint64, p *bool) {
 	var n uint8
 	if *p {
 		n = 1
 	}
-	countField(c, tag, &n, 1)
+	c.count(tag, &n, 1)
 	*p = n == 1
 }
 
-// numberField is a field of any number, as [binary.PutVarint] writes it.
-func numberField[T ~int | ~int64](c *codec, tag uint64, p *T) {
+// number is a field of any number, as [binary.PutVarint] writes it.
+func (c *codec) number[T ~int | ~int64](tag uint64, p *T) {
 	v := int64(*p)
 	u := uint64(v<<1) ^ uint64(v>>63)
-	countField(c, tag, &u, math.MaxUint64)
+	c.count(tag, &u, math.MaxUint64)
 	*p = T(int64(u>>1) ^ -int64(u&1))
 }
 
-// timeField is a field of a time, in milliseconds since 1970.
-func timeField(c *codec, tag uint64, p *time.Time) {
+// time is a field of a time, in milliseconds since 1970.
+func (c *codec) time(tag uint64, p *time.Time) {
 	ms := millis(*p)
-	if numberField(c, tag, &ms); !c.writing {
+	if c.number(tag, &ms); !c.writing {
 		*p = timeOf(ms)
 	}
 }
 
-// numbersField is a field of a list of numbers.
-func numbersField(c *codec, tag uint64, p *[]int64) {
+// numbers is a field of a list of numbers.
+func (c *codec) numbers(tag uint64, p *[]int64) {
 	if c.writing {
 		content := make([]byte, 0, 64)
 		for _, v := range *p {
 			content = binary.AppendVarint(content, v)
 		}
-		writeField(c, tag, content)
+		c.write(tag, content)
 		return
 	}
 
-	for content := c.readField(tag); len(content) > 0; {
+	for content := c.read(tag); len(content) > 0; {
 		v, n := binary.Varint(content)
 		if n <= 0 {
 			c.fail("has a bad list in field %d", tag)
@@ -201,13 +201,13 @@ func numbersField(c *codec, tag uint64, p *[]int64) {
 	}
 }
 
-// idField is a field of a link's id.
-func idField(c *codec, tag uint64, p *link.ID) {
+// id is a field of a link's id.
+func (c *codec) id(tag uint64, p *link.ID) {
 	var content []byte
 	if !p.IsZero() {
 		content = p[:]
 	}
-	if textField(c, tag, &content); content != nil && len(content) != len(p) {
+	if c.text(tag, &content); content != nil && len(content) != len(p) {
 		c.fail("has a link id of %d bytes", len(content))
 		return
 	}

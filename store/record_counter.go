@@ -24,16 +24,16 @@ type counter struct{ total, live int }
 
 func (t counter) encode(extra []field) []byte {
 	c := newWriter(16)
-	numberField(&c, 1, &t.total)
-	numberField(&c, 2, &t.live)
+	c.number(1, &t.total)
+	c.number(2, &t.live)
 	record, _ := c.record(extra)
 	return record
 }
 
 func decodeCounter(record []byte) (t counter, extra []field, err error) {
 	c := newReader(record)
-	numberField(&c, 1, &t.total)
-	numberField(&c, 2, &t.live)
+	c.number(1, &t.total)
+	c.number(2, &t.live)
 	extra, err = c.unknown()
 	return t, extra, err
 }

@@ -26,15 +26,15 @@ func importRestoredLog(ends []int64) restoredLog {
 	return restoredLog{ends: slices.Clone(ends), basis: endsFromImport}
 }
 
-// restoredLogField is the field of the log of the restore in s. It begins with the number of that restore, because a
+// restoredLog is the field of the log of the restore in s. It begins with the number of that restore, because a
 // record can have the field of one that has ended.
-func restoredLogField(c *codec, tag uint64, p *restoredLog, s *fsm.MirrorState) {
+func (c *codec) restoredLog(tag uint64, p *restoredLog, s *fsm.MirrorState) {
 	var numbers []int64
 	if p.ends != nil && s.Verb == fsm.Restoring {
 		numbers = append([]int64{int64(s.Attempt), p.basis}, p.ends...)
 	}
 
-	numbersField(c, tag, &numbers)
+	c.numbers(tag, &numbers)
 	switch {
 	case numbers == nil, c.writing:
 	case len(numbers) < 3:
