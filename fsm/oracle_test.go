@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
-	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )

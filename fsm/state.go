@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -105,6 +106,15 @@ type MirrorState struct {
 	Verb Underway
 	// Cause is the cause of the stop while the status is STOPPED.
 	Cause StopCause
+}
+
+// Equal reports whether two states have the same fields. Nil and empty StopOffsets are equal.
+func (s MirrorState) Equal(other MirrorState) bool {
+	isSameStatus := s.Status == other.Status && s.Error == other.Error && s.Transition == other.Transition
+	isSameVerb := s.Verb == other.Verb && s.Attempt == other.Attempt
+	isSameFence := s.Unfenced == other.Unfenced && s.PeerFenced == other.PeerFenced && s.PeerWaits == other.PeerWaits
+	isSameStop := s.Cause == other.Cause && s.Sequence == other.Sequence && slices.Equal(s.StopOffsets, other.StopOffsets)
+	return isSameStatus && isSameVerb && isSameFence && isSameStop
 }
 
 // HighSequence returns the greatest sequence number in s. A half that reads the state of

@@ -124,10 +124,10 @@ func byName(lists map[string]string) map[string]string {
 	return names
 }
 
-// nonLinkKey returns one sentence about a well-known name that is often mistaken for a
+// NonLinkKey returns one sentence about a well-known name that is often mistaken for a
 // config key of a link: its owner, and the key to use instead. It returns false for
 // link settings and for unknown names. The case of letters matters.
-func nonLinkKey(name string) (reason string, ok bool) {
+func NonLinkKey(name string) (reason string, ok bool) {
 	if _, known := LookupKey(name); known || strings.HasSuffix(name, ".") {
 		return "", false
 	}

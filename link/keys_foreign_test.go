@@ -46,14 +46,14 @@ func TestForeignOracle(t *testing.T) {
 			prefix, isFamily := strings.CutSuffix(name, "*")
 			if isFamily {
 				families = append(families, prefix)
-				if reason, ok := nonLinkKey(prefix); ok {
+				if reason, ok := NonLinkKey(prefix); ok {
 					t.Errorf("%s: the beginning of a family alone is said to be something: %s", prefix, reason)
 				}
 				name = prefix + "some.name"
 			} else {
 				exact = append(exact, name)
 			}
-			reason, ok := nonLinkKey(name)
+			reason, ok := NonLinkKey(name)
 			if !ok || owners[words[0]] == "" || !strings.HasPrefix(reason, owners[words[0]]) {
 				t.Errorf("%s: %q, the oracle says %s", name, reason, words[0])
 			}

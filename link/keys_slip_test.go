@@ -49,8 +49,8 @@ func TestSlipOracle(t *testing.T) {
 	for key, slipsOfKey := range want {
 		for _, name := range slipsOfKey {
 			names = append(names, name)
-			if got, ok := suggestKey(name); !ok || got != key {
-				t.Errorf("suggestKey(%q) = %q, want %q", name, got, key)
+			if got, ok := SuggestKey(name); !ok || got != key {
+				t.Errorf("SuggestKey(%q) = %q, want %q", name, got, key)
 			}
 		}
 	}

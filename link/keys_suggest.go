@@ -51,14 +51,14 @@ var slips = byName(slipLists)
 // longest key has 57.
 const maxSuggestName = 128
 
-// suggestKey returns the key that was probably meant by a name which is not a key. It
+// SuggestKey returns the key that was probably meant by a name which is not a key. It
 // tries, in this order: a list of common mistakes; another way to write a key (upper
 // case, "_" or "-" for ".", whitespace at the ends, words joined as in
 // securityProtocol); a key without its last word; and the key that is nearest in
 // spelling, at most two edits away, one for a short name. Of keys that are equally
 // near, the first one in the order of [Keys] wins. It returns false for keys, and for
-// names that nonLinkKey knows unless they are common mistakes.
-func suggestKey(name string) (string, bool) {
+// names that [NonLinkKey] knows unless they are common mistakes.
+func SuggestKey(name string) (string, bool) {
 	if len(name) > maxSuggestName {
 		return "", false
 	}
@@ -73,7 +73,7 @@ func suggestKey(name string) (string, bool) {
 	if key, ok := slips[folded]; ok {
 		return key, true
 	}
-	if _, ok := nonLinkKey(written); ok {
+	if _, ok := NonLinkKey(written); ok {
 		return "", false
 	}
 	for _, form := range []string{folded, apart(written)} {

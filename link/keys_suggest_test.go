@@ -58,8 +58,8 @@ func TestSuggestKey(t *testing.T) {
 		"key":             "",
 		strings.Repeat("bootstrap.servers", 1000): "",
 	} {
-		if got, ok := suggestKey(name); got != want || ok != (want != "") {
-			t.Errorf("suggestKey(%.40q) = %q, %v, want %q", name, got, ok, want)
+		if got, ok := SuggestKey(name); got != want || ok != (want != "") {
+			t.Errorf("SuggestKey(%.40q) = %q, %v, want %q", name, got, ok, want)
 		}
 	}
 }
@@ -101,10 +101,10 @@ func TestSuggestKeyOneEdit(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		name := rapid.SampledFrom(names).Draw(t, "name")
 		edited := oneEdit(t, name)
-		got, ok := suggestKey(edited)
+		got, ok := SuggestKey(edited)
 		if _, known := LookupKey(edited); known {
 			if ok {
-				t.Fatalf("suggestKey(%q) = %q for a key", edited, got)
+				t.Fatalf("SuggestKey(%q) = %q for a key", edited, got)
 			}
 			return
 		}
@@ -112,10 +112,10 @@ func TestSuggestKeyOneEdit(t *testing.T) {
 			return
 		}
 		if !ok || (got != name && spelling.Distance(foldName(strings.TrimSpace(edited)), got, 1) > 1) {
-			t.Fatalf("suggestKey(%q) = %q, %v, want %q", edited, got, ok, name)
+			t.Fatalf("SuggestKey(%q) = %q, %v, want %q", edited, got, ok, name)
 		}
-		if again, _ := suggestKey(edited); again != got {
-			t.Fatalf("suggestKey(%q) = %q, then %q", edited, got, again)
+		if again, _ := SuggestKey(edited); again != got {
+			t.Fatalf("SuggestKey(%q) = %q, then %q", edited, got, again)
 		}
 	})
 }
@@ -144,13 +144,13 @@ func TestNonLinkKey(t *testing.T) {
 		"sasl.username":                                            "sasl.jaas.config",
 		"source_cluster_id":                                        "beside configs",
 	} {
-		if reason, ok := nonLinkKey(name); !ok || !strings.Contains(reason, part) {
-			t.Errorf("nonLinkKey(%q) = %q, %v, want %q in it", name, reason, ok, part)
+		if reason, ok := NonLinkKey(name); !ok || !strings.Contains(reason, part) {
+			t.Errorf("NonLinkKey(%q) = %q, %v, want %q in it", name, reason, ok, part)
 		}
 	}
 	for _, name := range append(keyNames(func(*Key) bool { return true }), "", "unknown", "schema.registry.", "boostrap.servers") {
-		if reason, ok := nonLinkKey(name); ok || reason != "" {
-			t.Errorf("nonLinkKey(%q) = %q, want none", name, reason)
+		if reason, ok := NonLinkKey(name); ok || reason != "" {
+			t.Errorf("NonLinkKey(%q) = %q, want none", name, reason)
 		}
 	}
 }

@@ -10,8 +10,9 @@ import (
 // offsets in one document the later one is greater.
 type Offset int // in bytes, plus one
 
-// offsetAt returns the offset of the byte with this index.
-func offsetAt(index int) Offset { return Offset(index + 1) }
+// OffsetAt returns the offset of the byte with this index, counted from 0. A reader of another format than the API's
+// uses it for the offsets of a [Config] or a [Finding].
+func OffsetAt(index int) Offset { return Offset(index + 1) }
 
 // IsValid reports whether o is the offset of a byte.
 func (o Offset) IsValid() bool { return o > 0 }

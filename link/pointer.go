@@ -39,7 +39,7 @@ func (p Pointer) public() (shown Pointer) {
 		if steps++; steps > 32 {
 			break
 		}
-		if secretive(strings.ReplaceAll(name, "/", ".")) { // in names a slash is not a sign of base64
+		if Secretive(strings.ReplaceAll(name, "/", ".")) { // in names a slash is not a sign of base64
 			name = redacted
 		}
 		shown = shown.Append(name)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -74,12 +73,12 @@ func TestOffsetByIndex(t *testing.T) {
 	for _, order := range [][]int{{0, 1, 2, 3}, {1, 3, 4, 9}, {3, 0, 2, 1}, {9, 4}} {
 		r := &link.CreateRequest{}
 		for _, index := range order {
-			r.Configs = append(r.Configs, link.Config{Index: index, NameOffset: docpos.At(index)})
+			r.Configs = append(r.Configs, link.Config{Index: index, NameOffset: link.OffsetAt(index)})
 		}
 		for index := range 11 {
 			var want link.Offset
 			if slices.Contains(order, index) {
-				want = docpos.At(index)
+				want = link.OffsetAt(index)
 			}
 			if got := r.Offset(link.ConfigsPointer.Index(index).Append("name")); got != want {
 				t.Errorf("%v: entry %d is at %d, want %d", order, index, got, want)

@@ -9,21 +9,21 @@ const (
 	longWord    = 16
 )
 
-// secretive reports whether a name that is not a key may be a secret: it looks like
+// Secretive reports whether a name that is not a key may be a secret: it looks like
 // base64, or has a word that is too long or too mixed for a name. This happens when a
 // settings file has a line of a private key by itself, or when a password lost its
-// flag.
-func secretive(name string) bool {
+// flag. Don't print or log such a name.
+func Secretive(name string) bool {
 	if len(name) < shortSecret || !odd(name) {
 		return false
 	}
 	if _, known := LookupKey(name); known {
 		return false
 	}
-	if _, foreign := nonLinkKey(name); foreign {
+	if _, foreign := NonLinkKey(name); foreign {
 		return false
 	}
-	_, near := suggestKey(name)
+	_, near := SuggestKey(name)
 	return !near
 }
 

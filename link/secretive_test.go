@@ -12,12 +12,12 @@ func TestSecretive(t *testing.T) {
 		"MIIEvQIBADANBgkqhkiG9w0BAQEFAASC": true, "Ab1+cdefgh": true, "aGVsbG8gd29ybGQ=": true, "Hunter22": true,
 		"hunter2hunter2hunter2": true, "a-Zq81kdJx0": true, "abcdefghijklmnopqrs": true,
 	} {
-		if got := secretive(name); got != want {
-			t.Errorf("secretive(%q) = %v", name, got)
+		if got := Secretive(name); got != want {
+			t.Errorf("Secretive(%q) = %v", name, got)
 		}
 	}
 	for _, k := range Keys() {
-		if secretive(k.Name) && !strings.HasSuffix(k.Name, "<key>") {
+		if Secretive(k.Name) && !strings.HasSuffix(k.Name, "<key>") {
 			t.Errorf("%s is hidden", k.Name)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -155,7 +154,7 @@ func TestCompareConvergesOnACluster(t *testing.T) {
 		wanted := link.DecodeCreateRequest(drawWanted(t, created))
 
 		d := r.compare(wanted)
-		if !partcheck.Findings(wanted.Findings()).Valid() && (d.Invalid.Valid() || len(d.Reset) > 0) {
+		if !validate.ProblemsOf(wanted.Findings()).Valid() && (d.Invalid.Valid() || len(d.Reset) > 0) {
 			t.Fatalf("findings %v, invalid %v, reset %v", wanted.Findings(), d.Invalid, namesOf(d.Reset))
 		}
 		if lacksAddress(wanted) && len(d.Reset) > 0 {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
-	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/roster"
 )
@@ -25,7 +25,7 @@ func (r *linkRecord) taskFacts(task link.TaskName) fsm.Facts {
 // stepTask applies an event to a task. If its filters are missing, the message is the service's own text, if that is
 // known (K4).
 func stepTask(name link.TaskName, t fsm.TaskStatus, event fsm.Event, facts fsm.Facts) fsm.TaskStatus {
-	enable, filters, _ := taskkeys.Of(name)
+	enable, filters, _ := linkconfig.TaskKeys(name)
 	next, _ := fsm.StepTask(t, event, facts, "", "")
 	switch {
 	case next == t || next.State != link.TaskInError:
@@ -49,7 +49,7 @@ func startTasks(r *linkRecord) (tasks Tasks) {
 func alterTasks(before, after *linkRecord) Tasks {
 	tasks := before.Tasks
 	for i, name := range link.TaskNames() {
-		enable, filters, _ := taskkeys.Of(name)
+		enable, filters, _ := linkconfig.TaskKeys(name)
 		if enable == "" || before.Value(enable) == after.Value(enable) &&
 			before.Value(filters) == after.Value(filters) {
 			continue

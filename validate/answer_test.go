@@ -53,7 +53,7 @@ func TestTheAnswerSaysWhatCannotBeReadWithoutItsContent(t *testing.T) {
 		"too many bytes":         {create(strings.Repeat(" ", link.MaxBytes+1)), "The body is longer than this library reads."},
 	} {
 		t.Run(name, func(t *testing.T) {
-			status, body := (&Error{problemsOfFindings(c.findings)}).Answer("")
+			status, body := (&Error{ProblemsOf(c.findings)}).Answer("")
 			want := answer{400, 400, "Cannot deserialize the request body: " + c.want}
 			if got := (answer{status, body.ErrorCode, body.Message}); got != want {
 				t.Errorf("the answer is %v, want %v", got, want)

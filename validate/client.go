@@ -1,7 +1,7 @@
 package validate
 
 import (
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -38,8 +38,8 @@ func checkClient(r *report, h *half) {
 	if !request.given && request.likelyEntry == 0 && !h.mayHideKeys {
 		perRequest = specOf[keyNames[kRequestTimeout]].key.Default
 	}
-	least, known := keyvalue.Number(link.TypeInt, perRequest)
-	if total, ok := keyvalue.Number(link.TypeInt, h.keys[kAPITimeout].value); ok && known && total >= 0 && total < least {
+	least, known := linkconfig.Number(link.TypeInt, perRequest)
+	if total, ok := linkconfig.Number(link.TypeInt, h.keys[kAPITimeout].value); ok && known && total >= 0 && total < least {
 		r.add(ruleClientSettings, h.valueOf(kAPITimeout), "default.api.timeout.ms is less than request.timeout.ms, which is "+number(least), "Use at least "+number(least)+".")
 	}
 }

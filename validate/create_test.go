@@ -12,7 +12,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -79,7 +78,7 @@ func TestNilArguments(t *testing.T) {
 	if shape, got := pairOf(nil, nil); shape != DestinationInitiated || got != nil {
 		t.Error(shape, got)
 	}
-	if problemsOfFindings(nil) != nil {
+	if ProblemsOf(nil) != nil {
 		t.Error("no findings, but problems")
 	}
 }
@@ -103,7 +102,7 @@ func TestPartial(t *testing.T) {
 func TestPartialFindings(t *testing.T) {
 	req := link.NewCreateRequest("acl.filters", "", "acl.sync.ms", "5000", "link.mode")
 	for i := range req.Configs {
-		req.Configs[i].ValueOffset = docpos.At(10 * i)
+		req.Configs[i].ValueOffset = link.OffsetAt(10 * i)
 	}
 	for _, test := range []struct {
 		finding link.Finding
@@ -117,11 +116,11 @@ func TestPartialFindings(t *testing.T) {
 		{link.Finding{Code: codes.UnusedSetting}, false},
 		{link.Finding{Code: codes.MissingName, Pointer: "/configs/3"}, true},
 		{link.Finding{Code: codes.WrongType, Pointer: link.ConfigsPointer}, true},
-		{link.Finding{Code: codes.WrongType, Pointer: "/configs/0/value", Offset: docpos.At(0)}, true},
-		{link.Finding{Code: codes.WrongType, Pointer: "/configs/1/value", Offset: docpos.At(10)}, false},
-		{link.Finding{Code: codes.WrongType, Pointer: "/configs/2/value", Offset: docpos.At(20)}, true},
+		{link.Finding{Code: codes.WrongType, Pointer: "/configs/0/value", Offset: link.OffsetAt(0)}, true},
+		{link.Finding{Code: codes.WrongType, Pointer: "/configs/1/value", Offset: link.OffsetAt(10)}, false},
+		{link.Finding{Code: codes.WrongType, Pointer: "/configs/2/value", Offset: link.OffsetAt(20)}, true},
 		{link.Finding{Code: codes.WrongType, Pointer: "/remote_cluster_id"}, false},
-		{link.Finding{Code: codes.NullValue, Pointer: "/configs/2/value", Offset: docpos.At(20)}, false},
+		{link.Finding{Code: codes.NullValue, Pointer: "/configs/2/value", Offset: link.OffsetAt(20)}, false},
 	} {
 		req.SetFindings([]link.Finding{{Code: codes.UnknownMember}, test.finding})
 		if got := isPartial(req); got != test.want {

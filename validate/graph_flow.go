@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -125,7 +124,7 @@ func (g *graphCheck) load(links []GraphLink) {
 }
 
 func (g *graphCheck) addProblem(rule *Rule, f *flow, key keyID, message string, hint ...string) {
-	at := place{pointer: f.At, offset: docpos.At(f.index)}
+	at := place{pointer: f.At, offset: link.OffsetAt(f.index)}
 	if at.pointer == "" {
 		at.pointer = link.Pointer("/links").Index(f.index)
 	}

@@ -36,12 +36,12 @@ var (
 	everyGroup = groupFilter(filterRule{Name: "*"})
 )
 
-// pairOf is checkBetween for two requests of which nothing else is known.
+// pairOf is CheckBetween for two requests of which nothing else is known.
 func pairOf(a, b *link.CreateRequest) (Shape, Problems) {
 	if b == nil {
-		return checkBetween(&Definition{Request: a}, nil)
+		return CheckBetween(&Definition{Request: a}, nil)
 	}
-	return checkBetween(&Definition{Request: a}, &Definition{Request: b})
+	return CheckBetween(&Definition{Request: a}, &Definition{Request: b})
 }
 
 // topicFilter and groupFilter are sets of the names that rules select.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -75,16 +75,16 @@ func (m *mirrorCheck) configValue(e *link.Config, at place) {
 	}
 	switch config.Type {
 	case link.TypeBoolean:
-		if !keyvalue.IsBoolean(v) {
+		if !linkconfig.IsBoolean(v) {
 			refuse(ruleNotBoolean, "is neither true nor false", ruleNotBoolean.Cure)
 		}
 	case link.TypeInt, link.TypeLong, link.TypeDouble:
-		n, ok := keyvalue.Number(config.Type, v)
+		n, ok := linkconfig.Number(config.Type, v)
 		switch {
 		case !ok && config.Type == link.TypeDouble:
 			refuse(ruleNotNumber, "is not a number", "Use a number such as 0.5.")
 		case !ok:
-			refuse(ruleNotNumber, "is not a whole number of "+strconv.Itoa(keyvalue.Bits(config.Type))+" bits", "Use digits only."+unitHint(e.Name))
+			refuse(ruleNotNumber, "is not a whole number of "+strconv.Itoa(linkconfig.Bits(config.Type))+" bits", "Use digits only."+unitHint(e.Name))
 		case config.Accepts(n):
 		case config.AcceptedBefore4(n) && m.edition.Major < 8:
 			refuse(ruleTopicValueNewer, "Apache Kafka 4 rejects", "Use a number that is "+config.Range()+".")
@@ -152,7 +152,7 @@ func (m *mirrorCheck) lookup(name string) (int, string) {
 // number is lookup for a whole number.
 func (m *mirrorCheck) number(name string) (int, float64) {
 	if i, v := m.lookup(name); i >= 0 {
-		if n, ok := keyvalue.Number(link.TypeLong, v); ok {
+		if n, ok := linkconfig.Number(link.TypeLong, v); ok {
 			return i, n
 		}
 	}

@@ -32,7 +32,7 @@ var (
 // The order of a and b matters in one case only: an info says so if b must be created before a.
 func CheckPair(a, b *Definition) (Shape, Problems) {
 	a = cmp.Or(a, &Definition{})
-	shape, between := checkBetween(a, b)
+	shape, between := CheckBetween(a, b)
 	ofB := slices.IndexFunc(between, func(p Problem) bool { return strings.HasPrefix(string(p.Pointer), "/b") })
 	if ofB < 0 {
 		ofB = len(between)
@@ -45,8 +45,10 @@ func CheckPair(a, b *Definition) (Shape, Problems) {
 	return shape, append(all, between[ofB:]...)
 }
 
-// checkBetween is [CheckPair] without the problems of each half. It finds none if a half is incomplete or malformed.
-func checkBetween(a, b *Definition) (Shape, Problems) {
+// CheckBetween is [CheckPair] without the problems of each half, for a program that has already reported those of
+// [Definition.Check]. It finds none if a half is incomplete or malformed, so a result without problems does not mean that
+// the halves are valid.
+func CheckBetween(a, b *Definition) (Shape, Problems) {
 	for _, d := range []*Definition{a, b} {
 		if d != nil && d.Request != nil && unreadable(d.Request.Findings()) {
 			return NoShape, nil

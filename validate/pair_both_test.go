@@ -15,7 +15,7 @@ func TestHintForOffsetsBothWaysKeepsAFailbackWorking(t *testing.T) {
 	problemsOf := func(half string) Problems {
 		a, optionsOfA := shortHalf(t, half+" bootstrap.servers=a:1")
 		b, optionsOfB := shortHalf(t, half+" bootstrap.servers=b:1")
-		_, problems := checkBetween(&Definition{Request: a, Options: optionsOfA}, &Definition{Request: b, Options: optionsOfB})
+		_, problems := CheckBetween(&Definition{Request: a, Options: optionsOfA}, &Definition{Request: b, Options: optionsOfB})
 		return problems
 	}
 

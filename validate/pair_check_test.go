@@ -37,7 +37,7 @@ func TestPairWithIDInAnotherMember(t *testing.T) {
 			b := &Definition{Request: link.NewCreateRequest(dest("link.mode", "SOURCE")...), Options: Options{Template: true, LocalCluster: "west"}}
 			b.Request.DestinationClusterID = c.namedByOther
 
-			if _, ps := checkBetween(a, b); !slices.Equal(placedErrors(ps), c.want) {
+			if _, ps := CheckBetween(a, b); !slices.Equal(placedErrors(ps), c.want) {
 				t.Errorf("%v, want %q", ps, c.want)
 			}
 		})
@@ -53,7 +53,7 @@ func TestPairPointsAtTheWrongID(t *testing.T) {
 	} {
 		a, optionsOfA := shortHalf(t, half)
 		b, optionsOfB := shortHalf(t, half[:2]+" on=B")
-		_, ps := checkBetween(&Definition{Request: a, Options: optionsOfA}, &Definition{Request: b, Options: optionsOfB})
+		_, ps := CheckBetween(&Definition{Request: a, Options: optionsOfA}, &Definition{Request: b, Options: optionsOfB})
 		if len(ps) != 1 || string(ps[0].Pointer) != want {
 			t.Errorf("%s gets %v, want one problem at %s", half, ps, want)
 		}

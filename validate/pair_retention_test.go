@@ -3,7 +3,6 @@ package validate_test
 import (
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -29,7 +28,7 @@ func TestRetentionOfBothHalves(t *testing.T) {
 		"a prefix":              {syncing("cleanup.policy"), []string{"cluster.link.prefix", "west."}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, problems := partcheck.Between(towards("east", c.a), towards("west", c.b))
+			_, problems := validate.CheckBetween(towards("east", c.a), towards("west", c.b))
 			var got link.Pointer
 			for _, p := range problems {
 				if p.Code == "pair-retention-one-way" {

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // shownLength is the length of the longest value that a message shows in full, in bytes.
@@ -72,7 +72,7 @@ func bareName(name string) string {
 	if i := strings.IndexAny(name, "=: \t"); i > 0 {
 		name = name[:i]
 	}
-	if keyinfo.Secretive(text.PlainLetters(name)) {
+	if link.Secretive(text.PlainLetters(name)) {
 		if _, tool := toolName(name); !tool {
 			return ""
 		}

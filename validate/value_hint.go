@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -155,14 +155,14 @@ func meantNumber(key, v string) (n float64, hadUnit, ok bool) {
 // accepts reports whether a number has the type of a key and is within its bounds.
 func accepts(k *link.Key, n float64) bool {
 	const exact = 1 << 53 // greater numbers were rounded
-	_, ok := keyvalue.Number(k.Type, number(n))
-	return ok && math.Abs(n) < exact && keyvalue.InBounds(k, n)
+	_, ok := linkconfig.Number(k.Type, number(n))
+	return ok && math.Abs(n) < exact && linkconfig.InBounds(k, n)
 }
 
 // validRange returns the numbers that a key accepts, such as "between 1000 and 2147483647".
 func validRange(k *link.Key) string {
 	greatest := int64(math.MaxInt64)
-	if bits := keyvalue.Bits(k.Type); bits > 0 {
+	if bits := linkconfig.Bits(k.Type); bits > 0 {
 		greatest >>= 64 - bits
 	}
 

@@ -40,7 +40,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/fsmedge"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 )
 
 // TB is the part of a test that this package uses; *testing.T and *rapid.T implement it.
@@ -161,16 +161,16 @@ func (c *checker) cell(s fsm.State, e fsm.Event, cell []fsm.Outcome) {
 
 // graph reports states that can't be reached or left.
 func (c *checker) graph(initial fsm.State, rows []fsm.Row) {
-	var edges []fsmedge.Edge
+	var edges []fsmrow.Edge
 	for _, r := range rows {
-		edges = append(edges, fsmedge.Edge{Row: r})
+		edges = append(edges, fsmrow.Edge{Row: r})
 	}
 	ways := shortest(edges, initial)
 	for _, s := range c.states {
 		if _, reached := ways[s]; !reached {
 			c.add("state %s can't be reached", s)
 		}
-		if !slices.ContainsFunc(edges, func(e fsmedge.Edge) bool { return e.From == s && e.Moves() }) {
+		if !slices.ContainsFunc(edges, func(e fsmrow.Edge) bool { return e.From == s && e.Moves() }) {
 			c.add("state %s can't be left", s)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm/fsmtest"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/mutants"
 	"github.com/clusterlink-go/clusterlink/fsm/script"
-	"github.com/clusterlink-go/clusterlink/internal/lib/fsmedge"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -69,7 +69,7 @@ func TestScriptsThatFail(t *testing.T) {
 // TestEdges: each edge's facts make its row apply, and every row is an edge.
 func TestEdges(t *testing.T) {
 	for _, table := range tables() {
-		edges := fsmedge.All(table)
+		edges := fsmrow.Edges(table)
 		if len(edges) != len(table.Rows()) {
 			t.Errorf("%s: %d edges of %d rows", table.Name(), len(edges), len(table.Rows()))
 		}
@@ -85,7 +85,7 @@ func TestEdges(t *testing.T) {
 // edge.
 func TestTour(t *testing.T) {
 	for _, table := range tables() {
-		taken := map[fsmedge.Edge]bool{}
+		taken := map[fsmrow.Edge]bool{}
 		tour := fsmtest.Tour(table)
 		for _, seq := range tour {
 			at := table.Initial()
@@ -97,7 +97,7 @@ func TestTour(t *testing.T) {
 				at, taken[s] = s.To, true
 			}
 		}
-		for _, e := range fsmedge.All(table) {
+		for _, e := range fsmrow.Edges(table) {
 			if !taken[e] {
 				t.Errorf("%s: not taken: %s, %s, %s", table.Name(), e.From, e.On, e.Guard)
 			}
@@ -138,7 +138,7 @@ func TestRunFindsEveryMutant(t *testing.T) {
 // sameMoves reports whether two tables do the same under the facts of the
 // first one's edges.
 func sameMoves(a, b *fsm.Table) bool {
-	for _, e := range fsmedge.All(a) {
+	for _, e := range fsmrow.Edges(a) {
 		v, w := a.Next(e.From, e.On, e.Facts), b.Next(e.From, e.On, e.Facts)
 		if v.To != w.To || v.Accepted() != w.Accepted() {
 			return false

@@ -8,7 +8,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/command"
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -64,7 +63,7 @@ func Parse(text string) (*Script, []*Error) {
 		if err := c.check(); err != nil {
 			if !slices.ContainsFunc(verbs, func(v command.Verb[Clusters]) bool { return strings.HasPrefix(v.Usage+" ", c.Words[0]+" ") }) {
 				c.Words = c.Words[:1]
-				if keyinfo.Secretive(c.Words[0]) {
+				if link.Secretive(c.Words[0]) {
 					c.Words = []string{"[redacted]"}
 				}
 			}

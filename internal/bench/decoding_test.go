@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/getkin/kin-openapi/openapi3"
@@ -155,7 +154,7 @@ var errMalformed = errors.New("bench: a body is malformed")
 func BenchmarkPair(b *testing.B) {
 	one, other := halves(b)
 	repeat(b, func(int) error {
-		partcheck.Between(one, other)
+		validate.CheckBetween(one, other)
 		return nil
 	})
 }
@@ -192,7 +191,7 @@ func TestCleanBodies(t *testing.T) {
 	if n := len(cleanBodies(t)); n < 3 {
 		t.Fatalf("%d clean bodies", n)
 	}
-	if shape, problems := partcheck.Between(halves(t)); shape == validate.NoShape || len(problems) > 0 {
+	if shape, problems := validate.CheckBetween(halves(t)); shape == validate.NoShape || len(problems) > 0 {
 		t.Errorf("%s, %v", shape, problems)
 	}
 }

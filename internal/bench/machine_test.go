@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/fsmedge"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -165,7 +165,7 @@ func weigh[T any](b *testing.B, name string, one func() T) {
 
 // TestWalkTakesEveryEdge: every row that accepts an event is on the walk.
 func TestWalkTakesEveryEdge(t *testing.T) {
-	taken := map[fsmedge.Edge]int{}
+	taken := map[fsmrow.Edge]int{}
 	for _, s := range walk(1, walkLength) {
 		taken[s.Edge]++
 	}

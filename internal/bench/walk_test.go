@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/fsmedge"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -20,7 +20,7 @@ const mask = walkLength - 1
 // step is one event of a walk in the words of each machine.
 type step struct {
 	// Edge is for a table: its facts have what the step reads off its state as well.
-	fsmedge.Edge
+	fsmrow.Edge
 	// event and policy are for fsm.StepMirror.
 	event  fsm.MirrorEvent
 	policy fsm.Policy
@@ -28,14 +28,14 @@ type step struct {
 	arrow string
 }
 
-func arrow(e fsmedge.Edge) string { return string(e.On) + "→" + string(e.To) }
+func arrow(e fsmrow.Edge) string { return string(e.On) + "→" + string(e.To) }
 
 // walk goes through the mirror machine by events that are accepted, from a topic
 // that doesn't exist, and takes every row of the table that accepts anything.
 // Same seed, same walk.
 func walk(seed uint64, n int) []step {
 	rng := rand.New(rand.NewPCG(seed, 0))
-	taken := map[fsmedge.Edge]int{}
+	taken := map[fsmrow.Edge]int{}
 	s, edges := fsm.MirrorState{Status: fsm.Absent}, edges()
 	steps := make([]step, 0, n)
 	for len(steps) < n {
@@ -65,15 +65,15 @@ func walk(seed uint64, n int) []step {
 }
 
 // edges lists every row that accepts an event, with facts under which it does.
-var edges = sync.OnceValue(func() []fsmedge.Edge {
-	return slices.DeleteFunc(fsmedge.All(fsm.Mirror()), func(e fsmedge.Edge) bool { return e.Verdict != fsm.Accept })
+var edges = sync.OnceValue(func() []fsmrow.Edge {
+	return slices.DeleteFunc(fsmrow.Edges(fsm.Mirror()), func(e fsmrow.Edge) bool { return e.Verdict != fsm.Accept })
 })
 
 const favourable = fsm.Bidirectional | fsm.NameMatches | fsm.SourceReadable | fsm.PeerReachable |
 	fsm.PeerWritable | fsm.PeerStopped | fsm.CaughtUp | fsm.Synced
 
 // candidates are the accepted events of a state, one for each row.
-func candidates(s fsm.MirrorState, rows []fsmedge.Edge) []step {
+func candidates(s fsm.MirrorState, rows []fsmrow.Edge) []step {
 	var list []step
 	for _, name := range fsm.Mirror().Legal(fsm.State(s.Status)) {
 		for _, f := range []fsm.Facts{0, fsm.LocalPrefixOfPeer, fsm.Stalled, fsm.Unconfirmed, fsm.PeerReleased, fsm.SourceAhead, fsm.Diverged, fsm.PeerLost, fsm.LossOpen, fsm.LossAccepted} {
@@ -83,7 +83,7 @@ func candidates(s fsm.MirrorState, rows []fsmedge.Edge) []step {
 					_, v := fsm.StepMirror(s, e, policy)
 					row := fsm.Row{From: fsm.State(s.Status), On: name, Outcome: v.Outcome}
 					// Each is taken once.
-					if i := slices.IndexFunc(rows, func(e fsmedge.Edge) bool { return e.Row == row }); i >= 0 {
+					if i := slices.IndexFunc(rows, func(e fsmrow.Edge) bool { return e.Row == row }); i >= 0 {
 						list = append(list, step{Edge: rows[i], event: e, policy: policy, arrow: arrow(rows[i])})
 						rows = slices.Delete(rows, i, i+1)
 					}

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/cite"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -113,7 +113,7 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 		return
 	}
 
-	by := cite.Rows(table.Cell(from, fsm.Event(e.Name)), func(o *fsm.Outcome) bool {
+	by := fsmrow.Cite(table.Cell(from, fsm.Event(e.Name)), func(o *fsm.Outcome) bool {
 		return o.Verdict == fsm.Accept && o.To == to && o.Guard.Need&fsm.Interrupted == 0 // the model interrupts no restore
 	})
 	if by != "" {

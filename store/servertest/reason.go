@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/cite"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
@@ -163,7 +163,7 @@ func (m *model) verbReason(at thing, verb link.Verb, message string) string {
 	}
 
 	state := m.state(at)
-	row := cite.Rows(fsm.Mirror().Cell(state, fsm.Event(verb)), func(o *fsm.Outcome) bool {
+	row := fsmrow.Cite(fsm.Mirror().Cell(state, fsm.Event(verb)), func(o *fsm.Outcome) bool {
 		return o.Verdict == fsm.Reject && fsm.Verdict{Outcome: *o}.Message(at.topic, at.link) == message
 	})
 	if row == "" {
@@ -200,7 +200,7 @@ func refusalReason(err error) string {
 	if t := (*fsm.TransitionError)(nil); errors.As(err, &t) {
 		for _, table := range []*fsm.Table{fsm.Mirror(), fsm.Link()} {
 			if table.Name() == t.Machine {
-				return t.Error() + " by " + cite.Rows(table.Cell(t.State, t.Event), func(o *fsm.Outcome) bool { return o.Code == t.Code })
+				return t.Error() + " by " + fsmrow.Cite(table.Cell(t.State, t.Event), func(o *fsm.Outcome) bool { return o.Code == t.Code })
 			}
 		}
 	}
@@ -220,7 +220,7 @@ func refusalReason(err error) string {
 	} {
 		if errors.Is(err, r.kind) {
 			refuses := func(o *fsm.Outcome) bool { return o.Verdict == fsm.Reject }
-			return err.Error() + "; the row: " + cite.Rows(fsm.Link().Cell(r.in, r.event), refuses)
+			return err.Error() + "; the row: " + fsmrow.Cite(fsm.Link().Cell(r.in, r.event), refuses)
 		}
 	}
 	if errors.Is(err, clustertest.ErrReadOnly) {

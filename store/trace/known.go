@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/cite"
+	"github.com/clusterlink-go/clusterlink/internal/lib/fsmrow"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -136,7 +136,7 @@ func (c *checker) answered(k *known, e fsm.Event, accepted, dry bool) {
 		}
 		switch {
 		case !possible:
-			against = append(against, string(s)+" by "+cite.Rows(cell, nil))
+			against = append(against, string(s)+" by "+fsmrow.Cite(cell, nil))
 		case dry:
 			next = append(next, s)
 		}
@@ -158,7 +158,7 @@ func (c *checker) show(k *known, what, shown string, fits func(fsm.State) bool) 
 	}
 	var exits []string
 	for _, r := range k.table.Rows() {
-		if text := string(r.On) + " by " + cite.Rows([]fsm.Outcome{r.Outcome}, nil); r.Verdict == fsm.Accept &&
+		if text := string(r.On) + " by " + fsmrow.Cite([]fsm.Outcome{r.Outcome}, nil); r.Verdict == fsm.Accept &&
 			r.To != r.From && slices.Contains(k.at, r.From) && !slices.Contains(exits, text) {
 			exits = append(exits, text)
 		}

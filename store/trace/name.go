@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 var (
@@ -53,7 +53,7 @@ func shownName(name string) string {
 		key, rest = key[:i], key[i+1:]
 	}
 	switch {
-	case keyinfo.Secretive(key) && key != userinfo.Redacted:
+	case link.Secretive(key) && key != userinfo.Redacted:
 		return userinfo.Redacted
 	case rest != "":
 		return key + "=" + userinfo.Redacted

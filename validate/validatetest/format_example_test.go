@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -46,7 +45,7 @@ func TestExamplesOfOtherFormats(t *testing.T) {
 		t.Run(string(r.Code), func(t *testing.T) {
 			found := false
 			for _, item := range reader.ReadFile("example", []byte(example.Text), example.Format).Links() {
-				for _, p := range partcheck.Findings(item.Findings) {
+				for _, p := range validate.ProblemsOf(item.Findings) {
 					found = found || p.Code == r.Code && p.Severity == r.Severity
 					if p.Code != r.Code && p.Severity == validate.SeverityError {
 						t.Errorf("finds %s besides", p.Code)

@@ -8,7 +8,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -61,7 +60,7 @@ func TestNearlyValidPair(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		for range 10 {
 			n := validatetest.NearlyValidPair().Draw(t, "nearly")
-			_, ps := partcheck.Between(&n.A, &n.B)
+			_, ps := validate.CheckBetween(&n.A, &n.B)
 			if !slices.ContainsFunc(ps, func(p validate.Problem) bool { return validatetest.Found(&p) == n.Want }) {
 				t.Fatalf("no %v: %v", n.Want, ps)
 			}

@@ -8,7 +8,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -95,8 +94,8 @@ func TestPairIsMirrored(t *testing.T) {
 	testsize.Checks(t, 30)
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := drawSides(t)
-		shape, there := partcheck.Between(a.definition(), b.definition())
-		other, back := partcheck.Between(b.definition(), a.definition())
+		shape, there := validate.CheckBetween(a.definition(), b.definition())
+		other, back := validate.CheckBetween(b.definition(), a.definition())
 		ordered := func(p validate.Problem) bool { return p.Code == "pair-order" }
 		there, back = slices.DeleteFunc(there, ordered), slices.DeleteFunc(back, ordered)
 		want := briefs(there, func(p link.Pointer) link.Pointer { return p })
@@ -114,7 +113,7 @@ func TestPairIsMirrored(t *testing.T) {
 	shapes := map[validate.Shape]int{}
 	drawShape := rapid.Custom(func(t *rapid.T) validate.Shape {
 		a, b := drawSides(t)
-		shape, _ := partcheck.Between(a.definition(), b.definition())
+		shape, _ := validate.CheckBetween(a.definition(), b.definition())
 		return shape
 	})
 	for seed := range 200 {
@@ -178,7 +177,7 @@ func TestOrderOfEntriesMakesNoDifference(t *testing.T) {
 			}
 		}
 		pair := func(a, b side) []brief {
-			_, ps := partcheck.Between(a.definition(), b.definition())
+			_, ps := validate.CheckBetween(a.definition(), b.definition())
 			place := func(p link.Pointer) link.Pointer { return named("/a", a.req)(named("/b", b.req)(p)) }
 			return briefs(ps, place)
 		}

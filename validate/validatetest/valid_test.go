@@ -5,7 +5,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
@@ -37,7 +36,7 @@ func TestValidPairsAreClean(t *testing.T) {
 						t.Fatalf("half, written and read: %v", problems)
 					}
 				}
-				got, problems := partcheck.Between(a, b)
+				got, problems := validate.CheckBetween(a, b)
 				for _, problem := range problems {
 					if problem.Code != "pair-order" {
 						t.Fatalf("pair: %v", problems)
@@ -49,7 +48,7 @@ func TestValidPairsAreClean(t *testing.T) {
 				if p.B == nil {
 					return
 				}
-				got, problems = partcheck.Between(b, a)
+				got, problems = validate.CheckBetween(b, a)
 				if string(got) != shape {
 					t.Fatalf("the other way round the shape is %s, want %s", got, shape)
 				}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
-	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"

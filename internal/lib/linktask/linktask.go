@@ -10,14 +10,13 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
-	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // IsOn reports whether a task is switched on and has its filters. Without them, the store shows the error (K4).
 func IsOn(l linkconfig.Values, task link.TaskName, stored fsm.TaskStatus) bool {
-	_, filters, _ := taskkeys.Of(task)
+	_, filters, _ := linkconfig.TaskKeys(task)
 	return stored.State != link.TaskNotConfigured && (filters == "" || l.Text(filters) != "")
 }
 
@@ -49,7 +48,7 @@ type Rules struct {
 func New(l linkconfig.Values, prefix string) *Rules {
 	r := &Rules{unreadable: map[link.TaskName]error{}}
 	names := func(task link.TaskName) (set *validate.FilterSet) {
-		_, key, _ := taskkeys.Of(task)
+		_, key, _ := linkconfig.TaskKeys(task)
 		set, r.unreadable[task] = validate.ParseLocalFilterSet(key, l.Text(key))
 		return set
 	}

@@ -1,4 +1,5 @@
-// Package spelling finds the name that a misspelt one probably means.
+// Package spelling finds the name that a misspelt one probably means, and recognizes the wish for a dry run in any
+// spelling.
 package spelling
 
 import (

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/internal/testutil"
@@ -137,7 +136,7 @@ func TestOneMaskADocument(t *testing.T) {
 	if len(list) != count {
 		t.Fatalf("%d definitions, want %d", len(list), count)
 	}
-	at := docpos.At(strings.Index(data, `"SOURCE`))
+	at := link.OffsetAt(strings.Index(data, `"SOURCE`))
 	for _, d := range list {
 		d.Problems = validate.Problems{{Code: "some-code", Severity: validate.SeverityError, Message: "wrong", Offset: at}}
 	}

@@ -11,14 +11,12 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/migrate"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 const convertHelp = `SECRETS ARE WRITTEN AS THEY ARE: passwords, API secrets and private keys are in the output, because
@@ -296,7 +294,7 @@ func (c *converter) notePlaceholders(d *lint.Definition) {
 		return
 	}
 	if at := variableLike.FindIndex(d.Data); at != nil {
-		c.note(d, docpos.At(at[0]), string(c.to)+": this looks like a variable, but is written as text; fill in a template before you convert it")
+		c.note(d, link.OffsetAt(at[0]), string(c.to)+": this looks like a variable, but is written as text; fill in a template before you convert it")
 	}
 }
 
@@ -359,7 +357,7 @@ func pick(list []*lint.Definition, item int, to reader.Format, named bool) ([]*l
 // dropped reports the parts of the file that did not become part of the definition, and
 // returns their number.
 func (e *env) dropped(d *lint.Definition) int {
-	ps := partcheck.Findings(d.Item.Findings)
+	ps := validate.ProblemsOf(d.Item.Findings)
 	for i := range ps {
 		p := &ps[i]
 		e.tell("%s: %s [%s]", placeOf(d, p.Offset), d.Secrets().Hide(sentence(p)), p.Code)
@@ -375,7 +373,7 @@ func lossText(l *reader.Loss) string {
 	switch {
 	case l.Key == "":
 		return l.Detail
-	case !keyinfo.Secretive(l.Key):
+	case !link.Secretive(l.Key):
 		return l.Key + ": " + l.Detail
 	}
 	return string(l.Pointer) + ": " + l.Detail

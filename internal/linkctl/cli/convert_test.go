@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -90,8 +90,8 @@ func TestConvertKeepsSecretsOffStderr(t *testing.T) {
 }
 
 func TestKeysFormats(t *testing.T) {
-	if _, stdout, _ := call("keys", "--format", "markdown"); stdout != keyinfo.Markdown() {
-		t.Error("markdown differs from keyinfo.Markdown")
+	if _, stdout, _ := call("keys", "--format", "markdown"); stdout != linkconfig.Reference() {
+		t.Error("markdown differs from linkconfig.Reference")
 	}
 	if _, stdout, _ := call("keys", "--format", "schema"); strings.TrimSpace(stdout) != strings.TrimSpace(string(link.CreateRequestSchema())) {
 		t.Error("the schema differs from link.CreateRequestSchema")

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -32,7 +31,7 @@ func (g *graph) check(o *options, at locals) {
 		switch {
 		case d.Err != nil:
 		case !d.Legible():
-			d.Problems = partcheck.Findings(slices.DeleteFunc(slices.Clone(d.Item.Findings), func(f link.Finding) bool { return !f.Code.Malformed() }))
+			d.Problems = validate.ProblemsOf(slices.DeleteFunc(slices.Clone(d.Item.Findings), func(f link.Finding) bool { return !f.Code.Malformed() }))
 		case d.Kind == lint.Mirror:
 			mirrors = append(mirrors, i)
 		default:

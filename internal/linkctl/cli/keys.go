@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/keyneeds"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -60,7 +60,7 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 		case len(names) > 0 && (*format == formatMarkdown || *format == formatSchema):
 			return e.misuse("--format %s prints all keys; remove the name", *format)
 		case *format == formatMarkdown:
-			return e.print(keyinfo.Markdown())
+			return e.print(linkconfig.Reference())
 		case *format == formatSchema:
 			return e.print(string(link.CreateRequestSchema()))
 		case len(names) > 0:
@@ -70,7 +70,7 @@ func runKeys(e *env, fs *flag.FlagSet) action {
 				}
 				return e.print(keyText(k))
 			}
-			near, slip := keyinfo.Suggest(text)
+			near, slip := link.SuggestKey(text)
 			slip = slip && strings.Contains(text, ".") // the name of a key, not just a word to search for
 			list = slices.DeleteFunc(list, func(k link.Key) bool { return !mentions(k.Name+" "+k.Doc, text) })
 			switch {

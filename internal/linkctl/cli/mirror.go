@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -21,10 +20,10 @@ func (g *graph) addMirrors(places []int, at locals) {
 	g.partial = !all
 	for k, i := range places {
 		g.links = append(g.links, validate.GraphLink{Name: g.list[i].Item.Name, From: flows[k].From, To: flows[k].To, Shape: validate.DestinationInitiated, At: link.Pointer("").Index(i)})
-		g.list[i].Problems = append(g.list[i].Problems, partcheck.Findings(found[k])...)
+		g.list[i].Problems = append(g.list[i].Problems, validate.ProblemsOf(found[k])...)
 		if k == 0 {
 			early := []link.Finding{{Code: codes.KafkaMirrorEarly, Detail: "cluster mirrors of Apache Kafka are " + kafkamirror.EarlyAccess}}
-			g.list[i].Problems = append(partcheck.Findings(early), g.list[i].Problems...)
+			g.list[i].Problems = append(validate.ProblemsOf(early), g.list[i].Problems...)
 		}
 	}
 }

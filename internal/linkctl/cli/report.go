@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
@@ -133,7 +133,7 @@ func title(d *lint.Definition) string {
 	switch {
 	case d.CountOperations() > 0:
 		return plural(d.CountOperations(), "operation")
-	case d.Item.Name != "" && !keyinfo.Secretive(d.Item.Name):
+	case d.Item.Name != "" && !link.Secretive(d.Item.Name):
 		return clean(d.Secrets().HideName(d.Item.Name))
 	}
 	return fmt.Sprintf("definition %d", d.Item.Index)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 )
 

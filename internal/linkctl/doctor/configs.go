@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -376,7 +375,7 @@ func isPlainTopicConfig(name, value string) bool {
 // shownName returns the name of a config for a message. A name that looks like a secret, such as a password without its
 // key, is redacted.
 func shownName(name string) string {
-	if keyinfo.Secretive(name) {
+	if link.Secretive(name) {
 		return redacted
 	}
 	return name
@@ -478,7 +477,7 @@ func (p *planner) checkCreation(item *reader.Item) bool {
 	for _, c := range setConfigsOf(item.Request.Configs) {
 		value := text.Trim(c.Value.Reveal())
 		plain[c.ValuePointer()] = isPlainLinkConfig(item, c.Name, value)
-		if keyinfo.Secretive(c.Name) {
+		if link.Secretive(c.Name) {
 			p.add(codeInvalid, validate.SeverityError, item.Name, "", "the link is not created: the name of a config looks like a secret", "Run linkctl check to find it.")
 			continue
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/link"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // places lists the values of a tree as TEXT@OFFSET, and the names of members before them.
@@ -97,17 +97,17 @@ func TestFragment(t *testing.T) {
 	src := []byte(`say "a\"b" now`)
 	all := Whole(src)
 	word := all.Sub(5, 9).Unescaped('\\', `"`, `"`)
-	if word.String() != `a"b` || word.Place(1) != docpos.At(7) || word.Place(2) != docpos.At(8) {
+	if word.String() != `a"b` || word.Place(1) != link.OffsetAt(7) || word.Place(2) != link.OffsetAt(8) {
 		t.Errorf("%q with offsets %v", word, word.At)
 	}
 	both := Join(word, all.Sub(10, 14).Trim())
-	if both.String() != `a"bnow` || both.Origin(docpos.At(3)) != docpos.At(11) {
+	if both.String() != `a"bnow` || both.Origin(link.OffsetAt(3)) != link.OffsetAt(11) {
 		t.Errorf("%q with offsets %v", both, both.At)
 	}
-	if left := all.Without([][]int{{0, 4}, {10, 14}}); left.String() != `"a\"b"` || left.Place(0) != docpos.At(4) {
+	if left := all.Without([][]int{{0, 4}, {10, 14}}); left.String() != `"a\"b"` || left.Place(0) != link.OffsetAt(4) {
 		t.Errorf("%q with offsets %v", left, left.At)
 	}
-	if before, after, found := all.Cut('"'); !found || before.String() != "say " || after.Place(0) != docpos.At(5) {
+	if before, after, found := all.Cut('"'); !found || before.String() != "say " || after.Place(0) != link.OffsetAt(5) {
 		t.Errorf("%q %q", before, after)
 	}
 }
@@ -151,7 +151,7 @@ func TestOffsetsOfAText(t *testing.T) {
 		{"beyond the end of the file", "a: b", 3, "bcd", []int{3, 3, 3}},
 		{"spaces up to the end of the file", "a: b  ", 3, "bc", []int{3, 5}},
 	} {
-		written := (&Node{At: docpos.At(tc.at), Text: tc.text}).Written([]byte(tc.file))
+		written := (&Node{At: link.OffsetAt(tc.at), Text: tc.text}).Written([]byte(tc.file))
 		var got []int
 		for i := range tc.text {
 			got = append(got, written.Place(i).Index())

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -27,7 +26,7 @@ var scalars = map[jsontext.Kind]Kind{'"': TextKind, '0': NumberKind, 't': BoolKi
 
 func readNode(d *jsontext.Decoder, data []byte) (*Node, error) {
 	next := func() link.Offset {
-		return docpos.At(len(data) - len(bytes.TrimLeft(data[d.InputOffset():], " \t\r\n,:")))
+		return link.OffsetAt(len(data) - len(bytes.TrimLeft(data[d.InputOffset():], " \t\r\n,:")))
 	}
 	n := &Node{At: next(), Cut: true, End: len(data)}
 	t, err := d.ReadToken()

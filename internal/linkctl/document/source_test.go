@@ -5,7 +5,6 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -25,7 +24,7 @@ func TestPositions(t *testing.T) {
 		i := NewSource([]byte(text))
 		line, column := 1, 1
 		for at := 0; at <= len(text); {
-			if l, c := i.Position(docpos.At(at)); at >= len(plaintext.Mark) && (l != line || c != column) {
+			if l, c := i.Position(link.OffsetAt(at)); at >= len(plaintext.Mark) && (l != line || c != column) {
 				t.Fatalf("%s: byte %d is at %d:%d, want %d:%d", name, at, l, c, line, column)
 			}
 			r, n := utf8.DecodeRuneInString(text[at:])
@@ -37,7 +36,7 @@ func TestPositions(t *testing.T) {
 			}
 			at += max(n, 1)
 		}
-		for _, offset := range []link.Offset{-1, 0, docpos.At(len(text) + 1)} {
+		for _, offset := range []link.Offset{-1, 0, link.OffsetAt(len(text) + 1)} {
 			if l, c := i.Position(offset); l != 0 || c != 0 {
 				t.Errorf("%s: offset %d is at %d:%d", name, offset, l, c)
 			}

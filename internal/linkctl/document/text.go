@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -29,7 +28,7 @@ type Fragment struct {
 }
 
 // Whole returns the text of a whole file.
-func Whole(data []byte) *Fragment { return &Fragment{Text: data, From: docpos.At(0), whole: true} }
+func Whole(data []byte) *Fragment { return &Fragment{Text: data, From: link.OffsetAt(0), whole: true} }
 
 // Add adds a byte. A nil fragment stays nil.
 func (t *Fragment) Add(c byte, at link.Offset) {
@@ -165,7 +164,7 @@ func (t *Fragment) Align(text string, src []byte, at int) {
 			from = at + ahead
 			at = from + 1
 		}
-		t.Add(c, docpos.At(from))
+		t.Add(c, link.OffsetAt(from))
 	}
 }
 

@@ -14,7 +14,6 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -136,7 +135,7 @@ func ParseYAML(aliased *int, part YAMLPart) (*Node, []link.Finding, *link.Findin
 }
 
 func (y *yamlReader) malformed(code link.Code, at int, detail string) *link.Finding {
-	return &link.Finding{Code: code, Offset: docpos.At(y.part.At + at), Detail: detail}
+	return &link.Finding{Code: code, Offset: link.OffsetAt(y.part.At + at), Detail: detail}
 }
 
 // TemplateInput names the part of a definition that was not read, if the definition is a template.
@@ -189,7 +188,7 @@ func (y *yamlReader) offset(line, column int) link.Offset {
 		_, n := utf8.DecodeRune(text[y.pos:])
 		y.pos += n
 	}
-	return docpos.At(y.part.At + y.pos)
+	return link.OffsetAt(y.part.At + y.pos)
 }
 
 // marked is the anchor and the tag of a value, and what stands between them and it.

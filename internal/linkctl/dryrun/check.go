@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
@@ -137,7 +136,7 @@ func understood(list []link.Finding) bool {
 
 // follow checks an operation and applies it, and reports the findings of the reader.
 func (w *world) follow(o *operation) {
-	w.report(partcheck.Findings(o.Findings), o.Start, nil)
+	w.report(validate.ProblemsOf(o.Findings), o.Start, nil)
 	if legible(o.Findings) {
 		w.checkLinkIsCreated(o)
 		w.checkLinkIsOnCluster(o)

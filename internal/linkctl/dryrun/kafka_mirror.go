@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/kafkafsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // Codes of problems of commands on cluster mirrors.
@@ -43,9 +43,9 @@ func (w *world) mirrors(list []reader.MirrorCommand) {
 	for i := range list {
 		c := &list[i]
 		if !c.Creates() { // otherwise the findings belong to its definition
-			w.problems = append(w.problems, partcheck.Findings(c.Findings)...)
+			w.problems = append(w.problems, validate.ProblemsOf(c.Findings)...)
 			if c.Flag("--create") != nil && c.NameGiven {
-				w.problems = append(w.problems, partcheck.Findings(kafkamirror.CheckName(c.Name, c.NameOffset))...)
+				w.problems = append(w.problems, validate.ProblemsOf(kafkamirror.CheckName(c.Name, c.NameOffset))...)
 			}
 		}
 		if does := w.mirrorAction(c); does != "" {

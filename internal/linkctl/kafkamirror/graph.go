@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -113,7 +112,7 @@ func (g *graph) pair(a, b int) {
 }
 
 func (g *graph) called(i int) string {
-	if name := g.places[i].Name; name != "" && !keyinfo.Secretive(name) {
+	if name := g.places[i].Name; name != "" && !link.Secretive(name) {
 		return "the mirror " + name
 	}
 	return fmt.Sprintf("mirror %d", i)

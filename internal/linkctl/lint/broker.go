@@ -11,7 +11,6 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -154,7 +153,7 @@ func (d *Definition) brokerProblems() validate.Problems {
 	if d.singleBroker == "" {
 		return nil
 	}
-	return partcheck.Findings([]link.Finding{{
+	return validate.ProblemsOf([]link.Finding{{
 		Code: codes.SingleBroker, Offset: d.Item.Start,
 		Detail: "the link is created on a single broker, which can't have the 3 replicas of the links' metadata topic",
 		Cure:   fmt.Sprintf("Set %s to 1 in %s.", copiesVariable, filepath.ToSlash(d.singleBroker)),

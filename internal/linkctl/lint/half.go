@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -284,7 +283,7 @@ func lackOnlyOneName(a, b *half) bool {
 	if a.name == b.name || !together(a, b) && a.context.Resource == "" || !a.needsOther() || !b.needsOther() || !areCrossed(a, b) {
 		return false
 	}
-	shape, _ := partcheck.Between(a.request, b.request)
+	shape, _ := validate.CheckBetween(a.request, b.request)
 	return shape != validate.NoShape
 }
 

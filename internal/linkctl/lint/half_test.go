@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/identity"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -156,11 +155,11 @@ func TestPlaceAround(t *testing.T) {
 		taken []bool
 		want  int
 	}{
-		{"the nearest variable", reader.Item{Start: docpos.At(11)}, []bool{false, false, false}, 1},
-		{"a free variable", reader.Item{Start: docpos.At(11)}, []bool{false, true, false}, 0},
-		{"no free variable", reader.Item{Start: docpos.At(11)}, []bool{true, true, false}, -1},
-		{"a start beside findings", reader.Item{Start: docpos.At(11), Findings: []link.Finding{{Offset: docpos.At(3)}}}, []bool{false, false, false}, 1},
-		{"only a finding", reader.Item{Findings: []link.Finding{{Offset: docpos.At(11)}}}, []bool{false, false, false}, 2},
+		{"the nearest variable", reader.Item{Start: link.OffsetAt(11)}, []bool{false, false, false}, 1},
+		{"a free variable", reader.Item{Start: link.OffsetAt(11)}, []bool{false, true, false}, 0},
+		{"no free variable", reader.Item{Start: link.OffsetAt(11)}, []bool{true, true, false}, -1},
+		{"a start beside findings", reader.Item{Start: link.OffsetAt(11), Findings: []link.Finding{{Offset: link.OffsetAt(3)}}}, []bool{false, false, false}, 1},
+		{"only a finding", reader.Item{Findings: []link.Finding{{Offset: link.OffsetAt(11)}}}, []bool{false, false, false}, 2},
 	} {
 		if got := d.placeAround(&c.item, places, c.taken); got != c.want {
 			t.Errorf("%s: place %d, want %d", c.name, got, c.want)

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/partcheck"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -21,18 +20,18 @@ const (
 	notCrossed   link.Code = "pair-ids-not-crossed"
 )
 
-// Pair is like [partcheck.Between] for one or two definitions and their results of [Linter.ForValidate]. It also compares
+// Pair is like [validate.CheckBetween] for one or two definitions and their results of [Linter.ForValidate]. It also compares
 // their expressions.
 func Pair(list []*Definition, requests [2]*validate.Definition) (validate.Shape, validate.Problems) {
 	if len(list) < 2 || !list[0].Legible() || !list[1].Legible() {
-		return partcheck.Between(requests[0], requests[1])
+		return validate.CheckBetween(requests[0], requests[1])
 	}
 	return compare(newHalf(list[0], requests[0]), newHalf(list[1], requests[1]))
 }
 
 // compare returns the shape of two halves and the problems between them, with the sides in their pointers.
 func compare(a, b *half) (validate.Shape, validate.Problems) {
-	shape, problems := partcheck.Between(a.request, b.request)
+	shape, problems := validate.CheckBetween(a.request, b.request)
 	known := map[link.Code]bool{}
 	for _, p := range problems {
 		known[p.Code] = true

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -101,7 +100,7 @@ func TestHCLFindings(t *testing.T) {
 		t.Fatalf("%d findings", len(f))
 	}
 	for i := range link.MaxFindings {
-		if want := len(head) + i*len(fmt.Sprintf(field, i)); f[i].Offset != docpos.At(want) {
+		if want := len(head) + i*len(fmt.Sprintf(field, i)); f[i].Offset != link.OffsetAt(want) {
 			t.Errorf("finding %d is at %d, want %d", i, f[i].Offset, want)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -181,7 +180,7 @@ func TestItemsBounded(t *testing.T) {
 			}
 			continue
 		}
-		if len(items) != maxItems+1 || len(last.Findings) != 1 || last.Findings[0].Code != codes.MalformedTooMany || last.Findings[0].Offset != docpos.At(maxItems*len(one)) || last.Index != maxItems {
+		if len(items) != maxItems+1 || len(last.Findings) != 1 || last.Findings[0].Code != codes.MalformedTooMany || last.Findings[0].Offset != link.OffsetAt(maxItems*len(one)) || last.Index != maxItems {
 			t.Errorf("%d more: %d items, the last with %v", more, len(items), last.Findings)
 		}
 	}

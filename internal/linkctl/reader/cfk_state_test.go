@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // A mirror topic's wanted state is one of the operator's words, as they are
@@ -20,7 +20,7 @@ func TestCFKMirrorState(t *testing.T) {
 		for _, f := range ReadFile("f.yaml", []byte(data), CFK).Links()[0].Findings {
 			if f.Code == codes.MirrorState {
 				got = f.Cure
-				if at := docpos.At(strings.LastIndex(data, state)); f.Offset != at {
+				if at := link.OffsetAt(strings.LastIndex(data, state)); f.Offset != at {
 					t.Errorf("%s: offset %d, want %d", state, f.Offset, at)
 				}
 			}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/dryflag"
 	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
@@ -62,7 +61,7 @@ func (s *script) cli(command *document.Fragment, args []*document.Fragment, tool
 				known = flagsOf(*does)
 			}
 			c.unknownFlag(&a, known)
-			c.meansDryRun = c.meansDryRun || dryflag.Asks(a.flag, "")
+			c.meansDryRun = c.meansDryRun || spelling.AsksForDryRun(a.flag, "")
 		case a.takes && a.value == nil:
 			c.addMissing(a.at, a.flag+" has no value", "Add its value after it.")
 		default:

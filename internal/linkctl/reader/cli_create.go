@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -135,7 +134,7 @@ func (c *cli) properties(body *document.Fragment) {
 	}
 	for _, f := range findings {
 		f.Pointer = link.ConfigsPointer.Index(first + len(r.Configs))
-		f.Offset = body.Origin(max(f.Offset, docpos.At(0)))
+		f.Offset = body.Origin(max(f.Offset, link.OffsetAt(0)))
 		c.addFinding(f)
 	}
 }
@@ -160,7 +159,7 @@ func (c *cli) filter(flag, config string) {
 		if body := c.script.settingsFile(a.value); body != nil {
 			set := c.set(config, body.String(), a.at, body.From)
 			if body.File != "" {
-				c.setOrigin(set.ValuePointer(), otherPlace{path.Join(c.script.disk.dir, body.File), docpos.At(0)})
+				c.setOrigin(set.ValuePointer(), otherPlace{path.Join(c.script.disk.dir, body.File), link.OffsetAt(0)})
 			}
 			return
 		}

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/dryflag"
+	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -275,7 +275,7 @@ func (d *draft) address(w *document.Fragment) {
 	}
 	values, _ := url.ParseQuery(query.String()) // invalid parameters are ignored
 	d.ValidateOnly = strings.EqualFold(values.Get(link.ParamValidateOnly), "true")
-	d.MayBeDryRun = !d.ValidateOnly && dryflag.InQuery(values) != ""
+	d.MayBeDryRun = !d.ValidateOnly && spelling.DryRunParameter(values) != ""
 	d.NoValidate = strings.EqualFold(values.Get(link.ParamValidateLink), "false")
 }
 

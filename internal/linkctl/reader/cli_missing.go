@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -106,7 +105,7 @@ func (s *script) mentions() map[string]link.Offset {
 	if s.mentioned == nil {
 		s.mentioned = map[string]link.Offset{}
 		for _, m := range slices.Backward(mention.FindAllSubmatchIndex(s.disk.text, -1)) {
-			s.mentioned[string(mention.Expand(nil, []byte("$1$2$3$4$5$6$7"), s.disk.text, m))] = docpos.At(max(m[0], m[10]))
+			s.mentioned[string(mention.Expand(nil, []byte("$1$2$3$4$5$6$7"), s.disk.text, m))] = link.OffsetAt(max(m[0], m[10]))
 		}
 	}
 	return s.mentioned

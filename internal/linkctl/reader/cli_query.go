@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/dryflag"
 	"github.com/clusterlink-go/clusterlink/internal/lib/spelling"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -40,7 +39,7 @@ func (s *script) checkQuery(c *curl, op link.Operation) {
 	for _, m := range parameterName.FindAllSubmatchIndex(c.address.Text, maxHints) {
 		name, at := string(c.address.Text[m[2]:m[3]]), c.address.Place(m[2])
 		value, _, _ := strings.Cut(string(c.address.Text[m[1]:]), "&")
-		wantsDryRun := changes && dryflag.Asks(name, value) && !text.Templated(value)
+		wantsDryRun := changes && spelling.AsksForDryRun(name, value) && !text.Templated(value)
 		isSeparate := c.address.Text[m[0]] == '&' || m[0] == bytes.IndexByte(c.address.Text, '?')
 		switch meant := spelling.Nearest(name, known...); {
 		case !isSeparate && wantsDryRun:

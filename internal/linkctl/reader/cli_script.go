@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -149,7 +148,7 @@ func (s *script) read(src *document.Fragment, depth int, runs bool) {
 	s.mayBeBatch = s.mayBeBatch || containsOneOf(src.Text, " ^\n", " ^\r\n")
 	end := src.Place(max(len(src.Text)-1, 0)) + 1
 	if s.isGuide && depth == 0 {
-		end = docpos.At(link.MaxBytes)
+		end = link.OffsetAt(link.MaxBytes)
 	}
 
 	var conditionals [][]int
@@ -503,7 +502,7 @@ func (f *File) Turns() (list []link.Offset) {
 	}
 	for _, pattern := range []*regexp.Regexp{turn, target} {
 		for _, at := range pattern.FindAllIndex(f.data, -1) {
-			list = append(list, docpos.At(at[0]))
+			list = append(list, link.OffsetAt(at[0]))
 		}
 	}
 	slices.Sort(list)

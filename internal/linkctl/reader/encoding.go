@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -54,10 +53,10 @@ func wordsOf(data []byte) []byte {
 // findUTF16 returns a finding if a text, or a part of it, is still in UTF-16.
 func findUTF16(text []byte) (f link.Finding, found bool) {
 	if plaintext.IsUTF16(text) {
-		return link.Finding{Code: codes.MalformedUTF8, Offset: docpos.At(0), Detail: "the file is UTF-16"}, true
+		return link.Finding{Code: codes.MalformedUTF8, Offset: link.OffsetAt(0), Detail: "the file is UTF-16"}, true
 	}
 	at := plaintext.IndexUTF16(text)
-	return link.Finding{Code: codes.MalformedUTF8, Offset: docpos.At(max(at, 0)), Detail: "the text is UTF-16, and the file begins with no byte order mark"}, at >= 0
+	return link.Finding{Code: codes.MalformedUTF8, Offset: link.OffsetAt(max(at, 0)), Detail: "the text is UTF-16, and the file begins with no byte order mark"}, at >= 0
 }
 
 func hasLostBytes(s string) bool { return strings.Contains(s, plaintext.Lost) || !utf8.ValidString(s) }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
@@ -96,7 +95,7 @@ func hidden(data []byte, f Format) string {
 	at := 0
 	for _, s := range append(publicOf(data, f), Span{len(data), len(data)}) {
 		if s.Start > at {
-			line, column := src.Position(docpos.At(at))
+			line, column := src.Position(link.OffsetAt(at))
 			fmt.Fprintf(&b, "hidden %d:%d %q\n", line, column, data[at:s.Start])
 		}
 		at = s.End

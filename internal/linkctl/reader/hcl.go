@@ -13,7 +13,6 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -61,9 +60,9 @@ func parseHCL(name string, data []byte) (*hclFile, link.Finding) {
 		if diag.Severity != hcl.DiagError {
 			continue
 		}
-		f := link.Finding{Code: codes.MalformedTerraform, Offset: docpos.At(0), Detail: strings.ToLower(diag.Summary[:1]) + diag.Summary[1:]}
+		f := link.Finding{Code: codes.MalformedTerraform, Offset: link.OffsetAt(0), Detail: strings.ToLower(diag.Summary[:1]) + diag.Summary[1:]}
 		if diag.Subject != nil {
-			f.Offset = docpos.At(min(diag.Subject.Start.Byte, len(data)))
+			f.Offset = link.OffsetAt(min(diag.Subject.Start.Byte, len(data)))
 		}
 		return nil, f
 	}
@@ -96,7 +95,7 @@ func (h *hclFile) resources(kind string) (list []*hclsyntax.Block) {
 	return list
 }
 
-func place(r hcl.Range) link.Offset { return docpos.At(r.Start.Byte) }
+func place(r hcl.Range) link.Offset { return link.OffsetAt(r.Start.Byte) }
 
 func (h *hclReader) body(b *hclsyntax.Body, at hcl.Range) *document.Node {
 	n := &document.Node{Kind: document.MapKind, At: place(at)}

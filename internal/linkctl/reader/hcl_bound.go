@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -42,7 +41,7 @@ func checkHCLBounds(data []byte) *link.Finding {
 	if len(data) > maxHCLTokens { // a token has at least one byte
 		if all := hclToken.FindAllIndex(data, maxHCLTokens+1); len(all) > maxHCLTokens {
 			return &link.Finding{
-				Code: codes.MalformedTerraform, Offset: docpos.At(all[maxHCLTokens][0]),
+				Code: codes.MalformedTerraform, Offset: link.OffsetAt(all[maxHCLTokens][0]),
 				Detail: fmt.Sprintf("the file has more than %d HCL tokens", maxHCLTokens), Cure: "Split it into several files.",
 			}
 		}
@@ -88,7 +87,7 @@ func checkHCLBounds(data []byte) *link.Finding {
 			detail = fmt.Sprintf("an expression has more than %d operators and conditions, or more than %d brackets in each other", maxHCLChain, maxHCLChain/hclBracket)
 		}
 		if detail != "" {
-			return &link.Finding{Code: codes.MalformedTerraform, Offset: docpos.At(t.Range.Start.Byte), Detail: detail}
+			return &link.Finding{Code: codes.MalformedTerraform, Offset: link.OffsetAt(t.Range.Start.Byte), Detail: detail}
 		}
 	}
 	return nil

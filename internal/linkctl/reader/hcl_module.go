@@ -12,7 +12,6 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
@@ -113,7 +112,7 @@ type half struct {
 // files. Files without a result share the spare budget. A resource with count or for_each is one link.
 func (s *scope) read(results map[*hclFile]*found, spare *budget) {
 	reader := func(f *hclFile, b *hclsyntax.Block) *hclReader {
-		h := &hclReader{f, s, &reading{budget: spare, at: docpos.At(0)}}
+		h := &hclReader{f, s, &reading{budget: spare, at: link.OffsetAt(0)}}
 		if b != nil {
 			h.at = place(b.TypeRange)
 		}

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -20,7 +19,7 @@ func parseJSON(data []byte) (*document.Node, *link.Finding) {
 	var syntax *jsontext.SyntacticError
 	switch {
 	case errors.As(err, &syntax):
-		f.Offset = docpos.At(int(syntax.ByteOffset))
+		f.Offset = link.OffsetAt(int(syntax.ByteOffset))
 	case len(values) > 1:
 		f.Offset = values[1].At
 	case err == nil:
@@ -118,7 +117,7 @@ func (i *Item) decode(body []byte, from int) {
 func (i *Item) moved(at func(link.Offset) link.Offset) {
 	i.Request.MapOffsets(at)
 	for k := range i.Findings {
-		i.Findings[k].Offset = at(max(i.Findings[k].Offset, docpos.At(0)))
+		i.Findings[k].Offset = at(max(i.Findings[k].Offset, link.OffsetAt(0)))
 	}
 }
 

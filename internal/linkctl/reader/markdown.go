@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -79,7 +78,7 @@ func codeBlocks(data []byte) (list []block) {
 		list = append(list, inlineCommands(data, at, at+m[0])...)
 		before, start := data[:at+m[0]], at+m[1]
 		indent, sign, info := m[3]-m[2], string(data[at+m[4]:at+m[5]]), string(data[at+m[6]:at+m[7]])
-		b := block{Fragment: &document.Fragment{From: docpos.At(min(start, len(data)-1))}, begin: len(before)}
+		b := block{Fragment: &document.Fragment{From: link.OffsetAt(min(start, len(data)-1))}, begin: len(before)}
 		for at = start; at < len(data); {
 			end := min(upTo(data, at, '\n')+1, len(data))
 			line := at
@@ -226,7 +225,7 @@ func (s *script) readGuide(data []byte, list []block) (written []block) {
 			s.readInline(b)
 		case b.format == CLI:
 			if !continues(data[end:b.begin]) {
-				s.turn(docpos.At(b.begin))
+				s.turn(link.OffsetAt(b.begin))
 			}
 			for _, at := range otherWayComment.FindAllIndex(b.Text, -1) {
 				s.turn(b.Place(at[0]))
@@ -251,7 +250,7 @@ func (s *script) readGuide(data []byte, list []block) (written []block) {
 // readInline reads a command in running text, which may be shortened and is no certain step.
 func (s *script) readInline(b block) {
 	first := len(s.items)
-	s.turn(docpos.At(b.begin), docpos.At(b.end-1))
+	s.turn(link.OffsetAt(b.begin), link.OffsetAt(b.end-1))
 	if b.unmarked {
 		s.notFollowed(b.From, "To have it checked, put it in a block between lines with three back quotes.")
 		return
@@ -320,7 +319,7 @@ func (f *found) definitionBlock(b block) {
 		f.secrets[i].at = b.Origin(f.secrets[i].at)
 	}
 	if !b.written {
-		f.turn(docpos.At(b.begin), docpos.At(b.end))
+		f.turn(link.OffsetAt(b.begin), link.OffsetAt(b.end))
 	}
 
 	for i := range inner.items {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -117,7 +116,7 @@ func (f *found) change(data []byte, n *document.Node) bool {
 		return false
 	}
 	f.none = "the file changes existing links, but defines none"
-	d, o := newDraft(), newOperation(name, docpos.At(0))
+	d, o := newDraft(), newOperation(name, link.OffsetAt(0))
 	o.body(d, document.Whole(data))
 	o.Findings = d.Findings
 	f.operations = append(f.operations, *o)

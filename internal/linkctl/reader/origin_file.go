@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -59,7 +58,9 @@ func (s *script) readWithOrigins(d *draft, text *document.Fragment, read func(*d
 	read(withStandIns(text))
 
 	file, used := path.Join(s.disk.dir, text.File), text.Place(0)
-	origin := func(standIn link.Offset) otherPlace { return otherPlace{file, docpos.At(int(standIn - firstStandIn))} }
+	origin := func(standIn link.Offset) otherPlace {
+		return otherPlace{file, link.OffsetAt(int(standIn - firstStandIn))}
+	}
 	var pointers []link.Pointer
 	for _, member := range requestWords {
 		pointers = append(pointers, link.Pointer("/"+member))

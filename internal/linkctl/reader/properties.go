@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/redact"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -82,7 +81,7 @@ func readProperties(data []byte) (*link.CreateRequest, []link.Finding) {
 	}
 	var findings []link.Finding
 	for key, value := range properties(data) {
-		c := link.Config{Index: len(r.Configs), NameOffset: docpos.At(key.Start), ValueOffset: docpos.At(value.Start)}
+		c := link.Config{Index: len(r.Configs), NameOffset: link.OffsetAt(key.Start), ValueOffset: link.OffsetAt(value.Start)}
 		name, _, broken := unescaped(data, key, false)
 		text, lost, brokenValue := unescaped(data, value, strings.HasSuffix(name, ".location"))
 		c.Name, c.Value = name, link.NewSecret(text)
@@ -112,7 +111,7 @@ func readProperties(data []byte) (*link.CreateRequest, []link.Finding) {
 func misread(data []byte, c *link.Config, key, value Span) (f link.Finding, found bool) {
 	f = link.Finding{Code: codes.LetterMisread, Pointer: c.ValuePointer(), Key: c.Name}
 	if lost := bytes.Index(data[key.Start:value.End], []byte(plaintext.Lost)); lost >= 0 {
-		f.Offset, f.Cure = docpos.At(key.Start+lost), CureLatin1
+		f.Offset, f.Cure = link.OffsetAt(key.Start+lost), CureLatin1
 		f.Detail = "a character is not UTF-8: Kafka's tools read it as ISO-8859-1, and others can't read it"
 		return f, true
 	}
@@ -121,7 +120,7 @@ func misread(data []byte, c *link.Config, key, value Span) (f link.Finding, foun
 	if letter < 0 {
 		return f, false
 	}
-	f.Offset, f.Detail = docpos.At(value.Start+letter), "a letter outside ASCII is read as ISO-8859-1 by Kafka's tools, and as UTF-8 by others"
+	f.Offset, f.Detail = link.OffsetAt(value.Start+letter), "a letter outside ASCII is read as ISO-8859-1 by Kafka's tools, and as UTF-8 by others"
 	k, known := link.LookupKey(c.Name)
 	return f, known && k.Sensitive
 }
@@ -146,13 +145,13 @@ func unescaped(data []byte, part Span, path bool) (text string, lost, broken lin
 		word := c < utf8.RuneSelf && !redact.IsSign(rune(c))
 		meant := c == 'u' || !path && strings.IndexByte("tnrf", c) >= 0
 		if !lost.IsValid() && (word && !meant || len(bytes.TrimSpace(buf)) > 0 && endsLine(data[at+1:])) {
-			lost = docpos.At(at)
+			lost = link.OffsetAt(at)
 		}
 		if c == 'u' {
 			written := character.Find(data[at:part.End])
 			char, err := jsontext.AppendUnquote(buf, `"`+string(written)+`"`)
 			if written == nil || err != nil {
-				return "", 0, docpos.At(at)
+				return "", 0, link.OffsetAt(at)
 			}
 			buf, at = char, at+len(written)
 			continue
@@ -185,7 +184,7 @@ func unreadable(data []byte) (link.Finding, bool) {
 	switch {
 	case len(data) > link.MaxBytes:
 		return link.Finding{
-			Code: codes.MalformedTooLong, Offset: docpos.At(link.MaxBytes),
+			Code: codes.MalformedTooLong, Offset: link.OffsetAt(link.MaxBytes),
 			Detail: fmt.Sprintf("the file has %d bytes, at most %d are allowed", len(data), link.MaxBytes),
 		}, true
 	case len(bytes.TrimSpace(data)) == 0:

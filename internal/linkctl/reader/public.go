@@ -3,7 +3,7 @@ package reader
 import (
 	"regexp"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyvalue"
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
@@ -78,7 +78,7 @@ func (i *Item) show(t *redact.Text) {
 func showConfigs(t *redact.Text, configs []link.Config) {
 	for k := range configs {
 		c := &configs[k]
-		if _, ofMirror := kafkamirror.LookupKey(c.Name); !ofMirror && keyvalue.MayBeSecret(configs, k) {
+		if _, ofMirror := kafkamirror.LookupKey(c.Name); !ofMirror && linkconfig.MayBeSecret(configs, k) {
 			t.Config("", c.Name, 0, c.NameOffset) // as the value of an unknown key, it is hidden
 			t.Config("", c.Value.Reveal(), 0, c.ValueOffset)
 			continue

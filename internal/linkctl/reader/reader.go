@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -269,7 +268,7 @@ func (f *found) read(data []byte, format Format) {
 		f.items = []Item{{Request: r, Findings: findings}}
 		f.doubt(head(data))
 		if directive >= 0 {
-			f.items[0].markTemplate(docpos.At(directive))
+			f.items[0].markTemplate(link.OffsetAt(directive))
 		}
 	case format == JSON:
 		f.json(data)
@@ -331,7 +330,7 @@ func (f *found) file(name string, data []byte, src source) *File {
 		items = failed(noLink(f.none))
 	case len(items) > maxItems:
 		items = append(items[:maxItems:maxItems], failed(link.Finding{
-			Code: codes.MalformedTooMany, Offset: max(items[maxItems].Start, docpos.At(0)),
+			Code: codes.MalformedTooMany, Offset: max(items[maxItems].Start, link.OffsetAt(0)),
 			Detail: fmt.Sprintf("the file defines more than %d links; those from here on are not read", maxItems), Cure: "Split it into several files.",
 		})...)
 	}
@@ -386,5 +385,5 @@ func (i *Item) begins() link.Offset {
 }
 
 func noLink(detail string) link.Finding {
-	return link.Finding{Code: codes.MalformedNoLink, Offset: docpos.At(0), Detail: detail}
+	return link.Finding{Code: codes.MalformedNoLink, Offset: link.OffsetAt(0), Detail: detail}
 }

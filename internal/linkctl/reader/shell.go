@@ -10,7 +10,6 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -120,7 +119,7 @@ func readShell(src *document.Fragment, text []byte) ([]*shellCommand, *link.Find
 		}
 		if detail != "" {
 			r.statements(statements)
-			return r.list, &link.Finding{Code: codes.MalformedCommand, Offset: src.Origin(docpos.At(at)), Detail: detail}
+			return r.list, &link.Finding{Code: codes.MalformedCommand, Offset: src.Origin(link.OffsetAt(at)), Detail: detail}
 		}
 		if last >= 0 { // its here-document may follow, so it is read again
 			r.statements(statements[:last])

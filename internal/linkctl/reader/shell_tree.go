@@ -9,7 +9,6 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/redact"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -27,7 +26,7 @@ type shellReader struct {
 func (r *shellReader) at(p syntax.Pos) int { return min(r.base+int(p.Offset()), len(r.src.Text)) }
 
 // place returns the offset in the file of a position of the document.
-func (r *shellReader) place(p syntax.Pos) link.Offset { return r.src.Origin(docpos.At(r.at(p))) }
+func (r *shellReader) place(p syntax.Pos) link.Offset { return r.src.Origin(link.OffsetAt(r.at(p))) }
 
 func (r *shellReader) raw(from, to syntax.Pos) *document.Fragment {
 	i, j := r.at(from), r.at(to)

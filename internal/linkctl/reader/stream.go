@@ -10,7 +10,6 @@ import (
 	"io"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/plaintext"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -140,7 +139,7 @@ func (s *planStream) mark(at int64) {
 // failure returns the finding about what ended the reading, at the end of the kept text.
 func (s *planStream) failure(err error) link.Finding {
 	s.mark(s.d.InputOffset())
-	f := link.Finding{Code: codes.MalformedTerraform, Offset: docpos.At(len(s.kept)), Detail: "the plan is not JSON"}
+	f := link.Finding{Code: codes.MalformedTerraform, Offset: link.OffsetAt(len(s.kept)), Detail: "the plan is not JSON"}
 	if why, ok := errors.AsType[tooLong](err); ok {
 		f.Code, f.Detail, f.Cure = codes.MalformedTooLong, string(why)+"; the rest was not read", "Check the part of the plan that is about links."
 	}

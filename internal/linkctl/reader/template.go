@@ -7,7 +7,6 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/document"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -93,7 +92,7 @@ func directiveOfFile(data []byte) link.Offset {
 		return 0
 	}
 	if at := fileDirective.FindIndex(data); at != nil {
-		return docpos.At(at[0])
+		return link.OffsetAt(at[0])
 	}
 	return 0
 }
@@ -104,7 +103,7 @@ func directiveOfDocument(part document.YAMLPart) link.Offset {
 		return 0
 	}
 	if at := documentDirective.FindSubmatchIndex(part.Text); at != nil {
-		return docpos.At(part.At + at[2])
+		return link.OffsetAt(part.At + at[2])
 	}
 	return 0
 }

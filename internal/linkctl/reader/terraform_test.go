@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // Where a file breaks.
@@ -40,7 +40,7 @@ func TestRESTEndpoint(t *testing.T) {
 		found := false
 		for _, f := range ReadFile("f.tf", []byte(data), Terraform).Links()[0].Findings {
 			if f.Code == codes.UnusedSetting && strings.Contains(f.Detail, "rest_endpoint") {
-				found = f.Offset == docpos.At(strings.Index(data, "rest_endpoint"))
+				found = f.Offset == link.OffsetAt(strings.Index(data, "rest_endpoint"))
 			}
 		}
 		if found != want {

@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	chars "github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
@@ -161,7 +160,7 @@ func (t *Text) Show(at link.Offset, value, key string) {
 	}
 	switch end := t.end(from, value); {
 	case end < 0:
-	case key == "" && !keyinfo.Secretive(Filled(value)), key != "" && isHarmless(key, value):
+	case key == "" && !link.Secretive(Filled(value)), key != "" && isHarmless(key, value):
 		t.set(from, end-from, shownByte)
 	case end == from+len(value):
 		t.value(key, from, value)
@@ -222,7 +221,7 @@ func (t *Text) Spans() (list [][2]int) {
 // isKnownName reports whether a word is a name from Kafka, a tool or a format, and so no secret.
 func isKnownName(word string) bool {
 	_, known := link.LookupKey(word)
-	_, foreign := keyinfo.NonLink(word)
+	_, foreign := link.NonLinkKey(word)
 	named, _ := contract.Named(word)
 	return known || foreign || named || slices.Contains(formatWords, word) || slices.Contains(literals, word)
 }
@@ -295,7 +294,7 @@ func secrecyOf(key string) keyKind {
 var toFill = regexp.MustCompile(`\$(?:(?:env:)?[A-Za-z_][A-Za-z0-9_]*|[0-9@*#?]|\{[A-Za-z_0-9@*][A-Za-z0-9_.\[\]*-]*\})|\{\{ *[A-Za-z0-9_. |]+ *\}\}|\b(?:var|local)\.[A-Za-z0-9_.]+`)
 
 func isReference(text string) bool {
-	return text != "" && toFill.FindString(text) == text && !keyinfo.Secretive(text[1:])
+	return text != "" && toFill.FindString(text) == text && !link.Secretive(text[1:])
 }
 
 // Filled returns a text with a letter in place of each reference.
@@ -315,7 +314,7 @@ func isHarmless(key, text string) bool {
 	}
 	if strings.HasPrefix(strings.TrimSpace(text), "{") && jsontext.Value(text).IsValid() {
 		return !strings.Contains(text, "=") && !slices.ContainsFunc(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(delimiters, r) }), func(word string) bool {
-			return secrecyOf(word) == sensitiveKey || keyinfo.Secretive(word)
+			return secrecyOf(word) == sensitiveKey || link.Secretive(word)
 		})
 	}
 	return hasNoSecret(text) && (kind == plainKey || HarmlessName(text))
@@ -324,7 +323,7 @@ func isHarmless(key, text string) bool {
 // HarmlessName reports whether no part of a name, such as that of a file, may be a secret.
 func HarmlessName(text string) bool {
 	parts := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune("/, ", r) })
-	return hasNoSecret(text) && !slices.ContainsFunc(parts, keyinfo.Secretive)
+	return hasNoSecret(text) && !slices.ContainsFunc(parts, link.Secretive)
 }
 
 // settingsFile matches the name of a file with settings or commands.
@@ -347,7 +346,7 @@ func hasNoSecret(text string) bool {
 	}
 	words := strings.Fields(text)
 	for _, w := range words {
-		if len(words) > 1 && keyinfo.Secretive(strings.TrimFunc(w, IsSign)) {
+		if len(words) > 1 && link.Secretive(strings.TrimFunc(w, IsSign)) {
 			return false
 		}
 		for part := range strings.FieldsFuncSeq(w, func(r rune) bool { return !kafkaname.IsPlain(string(r)) }) {

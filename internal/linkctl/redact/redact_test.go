@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // String returns the text with an underscore for each hidden part.
@@ -39,10 +39,10 @@ func TestWords(t *testing.T) {
 func TestPlaces(t *testing.T) {
 	text := "dr opensesame opensesame SOURCE"
 	at := New([]byte(text))
-	at.Show(docpos.At(0), "dr", "name")
-	at.Config("ssl.key.password", "opensesame", -1, docpos.At(3))
-	at.Show(docpos.At(3), "opensesame", "name")
-	at.Show(docpos.At(14), "nothing", "name")
+	at.Show(link.OffsetAt(0), "dr", "name")
+	at.Config("ssl.key.password", "opensesame", -1, link.OffsetAt(3))
+	at.Show(link.OffsetAt(3), "opensesame", "name")
+	at.Show(link.OffsetAt(14), "nothing", "name")
 	if got, want := at.String(), "dr _ SOURCE"; got != want {
 		t.Errorf("shown as %s, want %s", got, want)
 	}

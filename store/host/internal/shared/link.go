@@ -28,3 +28,9 @@ func SameConfigs(a, b *store.Link) bool {
 type LinkAction interface {
 	OpenedLink() *store.Link
 }
+
+// SameStep reports whether two states differ at most in the code of their reason.
+func SameStep(a, b fsm.MirrorState) bool {
+	a.Transition = b.Transition
+	return a.Equal(b)
+}

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
-	"github.com/clusterlink-go/clusterlink/internal/lib/taskkeys"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/scheduler"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/shared"
@@ -43,7 +43,7 @@ func (s *topicSync) renewOffsets(ctx context.Context, a *scheduler.Attempt, item
 	if r.lastRound.IsZero() {
 		r.began, r.lastRound = now, now
 	}
-	_, _, period := taskkeys.Of(link.TaskConsumerOffsetSync)
+	_, _, period := linkconfig.TaskKeys(link.TaskConsumerOffsetSync)
 	sinceRound := max(s.link.Duration(period), minPeriod, now.Sub(r.lastRound))
 	r.lastRound = now
 	if r.topic == "" {

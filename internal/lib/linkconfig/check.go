@@ -1,8 +1,4 @@
-// Package keyvalue checks a value against the type, the bounds and the list of values of its key, as Kafka's ConfigDef
-// does. Cluster links and Kafka's cluster mirrors share it; each has its own codes and messages.
-//
-// All functions are pure.
-package keyvalue
+package linkconfig
 
 import (
 	"math"
@@ -10,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/keyinfo"
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -89,11 +84,11 @@ func MayBeSecret(configs []link.Config, i int) bool {
 	}
 
 	_, known := link.LookupKey(c.Name)
-	_, foreign := keyinfo.NonLink(c.Name)
+	_, foreign := link.NonLinkKey(c.Name)
 	if known || foreign {
 		return false
 	}
-	_, near := keyinfo.Suggest(c.Name)
+	_, near := link.SuggestKey(c.Name)
 	return !near
 }
 

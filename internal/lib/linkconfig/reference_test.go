@@ -1,4 +1,4 @@
-package keyinfo
+package linkconfig
 
 import (
 	"strings"

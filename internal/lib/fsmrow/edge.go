@@ -1,5 +1,4 @@
-// Package fsmedge finds facts under which each row of a table applies, for package fsmtest and the benchmarks.
-package fsmedge
+package fsmrow
 
 import (
 	"github.com/clusterlink-go/clusterlink/fsm"
@@ -12,9 +11,9 @@ type Edge struct {
 	Facts fsm.Facts
 }
 
-// All lists every row of a table that can apply, including rejections and no-ops, in the
+// Edges lists every row of a table that can apply, including rejections and no-ops, in the
 // order of states, events and guards.
-func All(t *fsm.Table) []Edge {
+func Edges(t *fsm.Table) []Edge {
 	var edges []Edge
 	events := t.Events()
 	for _, s := range t.States() {

@@ -1,4 +1,4 @@
-package keyinfo
+package linkconfig
 
 import (
 	"cmp"
@@ -8,8 +8,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// Markdown returns the reference of config keys in Markdown: a table for each category.
-func Markdown() string {
+// Reference returns the reference of config keys in Markdown: a table for each category.
+func Reference() string {
 	var b strings.Builder
 	b.WriteString("# Config keys of a cluster link\n\n")
 	fmt.Fprintf(&b, "%d keys. ", len(link.Keys()))

@@ -1,11 +1,10 @@
-// Package taskkeys names the configs of the tasks of a link.
-package taskkeys
+package linkconfig
 
 import "github.com/clusterlink-go/clusterlink/link"
 
-// Of returns the keys that switch a task on, filter it, and set its period. The first two are empty for a task that
+// TaskKeys returns the keys that switch a task on, filter it, and set its period. The first two are empty for a task that
 // always runs, and for an unknown one.
-func Of(task link.TaskName) (enable, filters, period string) {
+func TaskKeys(task link.TaskName) (enable, filters, period string) {
 	switch task {
 	case link.TaskConsumerOffsetSync:
 		return "consumer.offset.sync.enable", "consumer.offset.group.filters", "consumer.offset.sync.ms"

@@ -1,5 +1,6 @@
-// Package cite names the sources of a state machine's decisions, for the messages of the test kits.
-package cite
+// Package fsmrow has what the test kits need to know about the rows of a state machine: their sources, and facts under
+// which each applies.
+package fsmrow
 
 import (
 	"fmt"
@@ -9,10 +10,10 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 )
 
-// Rows returns the rows and sources of outcomes in a text for people:
+// Cite returns the rows and sources of outcomes in a text for people:
 // "T20 (documented: OAS 10534) or T21 (documented: TF 281)". It contains the outcomes for which meant
 // returns true, or all if meant is nil, except outcomes without a row.
-func Rows(outcomes []fsm.Outcome, meant func(*fsm.Outcome) bool) string {
+func Cite(outcomes []fsm.Outcome, meant func(*fsm.Outcome) bool) string {
 	var list []string
 	for i := range outcomes {
 		o := &outcomes[i]

@@ -1,10 +1,9 @@
-package keyvalue
+package linkconfig
 
 import (
 	"math"
 	"testing"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/docpos"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -25,7 +24,7 @@ func TestNaNIsOnlyWithinNoBounds(t *testing.T) {
 func line(name, separator, value string) link.Config {
 	return link.Config{
 		Name: name, Value: link.NewSecret(value),
-		NameOffset: docpos.At(100), ValueOffset: docpos.At(100 + len(name) + len(separator)),
+		NameOffset: link.OffsetAt(100), ValueOffset: link.OffsetAt(100 + len(name) + len(separator)),
 	}
 }
 
