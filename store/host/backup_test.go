@@ -16,7 +16,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// internal/docs/RECOVERY.md shows sealing, backUp and load.
+// internal/docs/BACKUP.md shows sealing, backUp and load.
 
 // sealing returns options for host.New.
 func sealing(keyFile string) (*store.Options, error) {

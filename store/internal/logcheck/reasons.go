@@ -55,7 +55,7 @@ type Cause struct {
 	describe func(*Case) string
 }
 
-// Causes is the table of reasons. The first row that applies counts. internal/docs/LOGS.md is generated from it.
+// Causes is the table of reasons. The first row that applies counts. internal/docs/RECOVERY.md is generated from it.
 var Causes = []*Cause{
 	{
 		What:  `"may have no leader": a partition is offline, on either cluster.`,
@@ -76,27 +76,27 @@ var Causes = []*Cause{
 	Skipping,
 	{
 		What:  "`Lost:`, found after the request: the topic has a hole.",
-		Until: "See [the cures](#what-to-do-about-a-loss).",
+		Until: "See [the choices](LOGS.md#what-to-do-about-a-loss).",
 		Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossProved),
 	},
 	{
 		What:  "`Suspected:`, found after the request: the topic may have deleted keys.",
-		Until: "See [the cures](#what-to-do-about-a-loss).",
+		Until: "See [the choices](LOGS.md#what-to-do-about-a-loss).",
 		Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: GivesUp, describe: lossOfKind(link.LossSuspected),
 	},
 	{
 		What:  "`Accepted:`, during a promotion or a reversal: an operator has accepted a loss.",
-		Until: "See [the cures](#what-to-do-about-a-loss).",
+		Until: "See [the choices](LOGS.md#what-to-do-about-a-loss).",
 		Code:  link.TaskErrorUnknown, Reversal: GivesUp, describe: lossOfKind(link.LossAccepted),
 	},
 	{ // after a reversal, the former source keeps those records
 		What:  `"lacks the offsets …, which the source topic still has": this server has removed copies too early.`,
-		Until: "[Delete the topic and mirror it again](RECOVERY.md#mirroring-a-topic-anew), or wait until the source removes those records too.",
+		Until: "[Delete the topic and mirror it again](#mirroring-a-topic-anew), or wait until the source removes those records too.",
 		Code:  link.TaskErrorUnknown, Active: Shown, Promotion: Waits, describe: (*Case).trimmed,
 	},
 	{
 		What:  `"partition … is not copied": reading or writing it fails. The error follows, and can have another code.`,
-		Until: "Mend what the error names, such as a full disk or a missing right.",
+		Until: "Fix what the error names, such as a full disk or a missing permission.",
 		Code:  link.TaskInternalError, Active: Shown, Promotion: Waits, Reversal: Waits, describe: describeStall(Failing),
 	},
 	{
@@ -116,7 +116,7 @@ var Causes = []*Cause{
 	},
 	{
 		What:  `"the logs have diverged": the two topics have different records at the same offset.`,
-		Until: "See [A restore waits](RECOVERY.md#a-restore-waits).",
+		Until: "See [A restore waits](#a-restore-waits).",
 		Code:  link.TaskInvalidRequest, Restore: Waits, describe: (*Case).otherRecords,
 	},
 }
@@ -131,7 +131,7 @@ var ShortCopy = &Cause{
 
 // Skipping is the row for a hole that may still pass at once. The next check of the logs decides.
 var Skipping = &Cause{
-	What:  `"has yet to start after them": the link has just found a [hole](#an-example).`,
+	What:  `"has yet to start after them": the link has just found a [hole](LOGS.md#an-example).`,
 	Until: "Wait some seconds. The next check decides whether the loss is `Passed:` or `Lost:`.",
 	Code:  link.TaskErrorUnknown, Promotion: Waits, Reversal: Waits, Brief: true, describe: (*Case).skipping,
 }

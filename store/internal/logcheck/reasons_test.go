@@ -13,7 +13,7 @@ func TestTheManualHasTheTableOfReasons(t *testing.T) {
 	for _, c := range Causes {
 		table += fmt.Sprintf("| %s<br>Code: %s | %s | %s |\n", c.What, c.Code, c.Until, describeEffects(c))
 	}
-	golden.Block(t, "internal/docs/LOGS.md", "reasons", table)
+	golden.Block(t, "internal/docs/RECOVERY.md", "reasons", table)
 }
 
 func describeEffects(c *Cause) string {
