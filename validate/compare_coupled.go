@@ -123,7 +123,8 @@ func (c *configComparison) withheldKeys() []string {
 
 	maps.DeleteFunc(names, func(name string, _ bool) bool {
 		key, known := keyOrZero(name)
-		return !known && !isProviderConfig(name) || key.Category == link.CategoryInternal || c.isFilledIn(name) || c.unlisted[name]
+		isForeign := !known && !isProviderConfig(name) || key.Category == link.CategoryInternal
+		return isForeign || c.isFilledIn(name) || slices.Contains(c.Unlisted, name)
 	})
 	return slices.CompactFunc(slices.Sorted(maps.Keys(names)), func(a, b string) bool { return isProviderConfig(a) && isProviderConfig(b) })
 }

@@ -74,6 +74,11 @@ func TestTheListsOfADifferenceAreSortedAndDisjoint(t *testing.T) {
 			}
 			listOf[name], lastOf[list] = list, name
 		}
+		for _, name := range d.Unlisted {
+			if listOf[name] != "unresolved" || d.WaitsFor[name] != "" {
+				t.Fatalf("%s is unlisted, but the lists are %q, and it waits for %q", name, listsOf(d), d.WaitsFor[name])
+			}
+		}
 		for name, cause := range d.WaitsFor {
 			if listOf[name] != "unresolved" || cause == name || slices.Contains([]string{"set", "reset", "hidden"}, listOf[cause]) {
 				t.Fatalf("%s waits for %s, but the lists are %q", name, cause, listsOf(d))
