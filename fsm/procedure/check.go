@@ -1,0 +1,82 @@
+package procedure
+
+import (
+	"context"
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/fsm/internal/rest"
+)
+
+// This file has what a planned procedure checks before it stops the applications. It stops all of them or none.
+
+// needsChecks reports whether a planned procedure has something to stop that is not being reversed already.
+func (s *step) needsChecks() bool {
+	isOpen := func(it *item) bool { return it.awaitsStop() && it.need != needsStop }
+	return s.spec.Kind != Failover && slices.ContainsFunc(s.items, isOpen)
+}
+
+// check reports each fault of the link, even if a topic is not ready either, and counts the losses of restores.
+func (s *step) check(ctx context.Context) {
+	linkErr := s.checkLink()
+	s.report(linkErr)
+	offsetsErr := s.checkOffsets(ctx)
+	s.report(offsetsErr)
+
+	s.mayRehearse = linkErr == nil && offsetsErr == nil
+	s.mayRestore = offsetsErr == nil && !rest.IsDown(&s.halfOnTo) // a restore does not need the half on From
+	if s.mayRestore {
+		s.report(s.countNewLosses(ctx))
+	}
+}
+
+// checkLink returns a wait if a half that the verb needs does not work. The statuses show that minutes later, and the
+// lags may never. The half on From has no mirror topic at all until the reversal.
+func (s *step) checkLink() error {
+	if err := s.checkHalf(s.spec.To); err != nil {
+		return err
+	}
+	return s.checkHalf(s.spec.From)
+}
+
+// checkHalf returns a wait if the half on a cluster was read, and does not work.
+func (s *step) checkHalf(cluster string) error {
+	half, other := &s.halfOnTo, &s.halfOnFrom
+	if cluster == s.spec.From {
+		half, other = other, half
+	}
+	if failure := rest.LinkDown(cluster, half, other); failure != nil {
+		return waitOf(failure)
+	}
+	return nil
+}
+
+// rehearse sets isReady if all topics are ready, and the server would accept the verb for each. The next step keeps the
+// results, so that a rate limit delays the procedure but does not block it. One batch is always new, because the link
+// may have failed.
+func (s *step) rehearse(ctx context.Context) error {
+	all := s.where((*item).awaitsStop)
+	if len(s.dueForStop()) < len(all) {
+		setRehearsed(all, false)
+		return nil
+	}
+	if !s.mayRehearse {
+		return nil
+	}
+
+	due := filter(all, func(it *item) bool { return it.need == needsVerb })
+	open := filter(due, func(it *item) bool { return !it.isRehearsed })
+	if len(open) == 0 {
+		open = due[:min(len(due), batchSize)]
+		setRehearsed(open, false)
+	}
+	passed, err := s.request(ctx, action{verb: s.spec.Kind.verb(), isDryRun: true}, open)
+	setRehearsed(passed, true)
+	s.isReady = len(passed) == len(open)
+	return err
+}
+
+func setRehearsed(items []*item, isRehearsed bool) {
+	for _, it := range items {
+		it.isRehearsed = isRehearsed
+	}
+}
