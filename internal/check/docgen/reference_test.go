@@ -152,7 +152,7 @@ func rules(t *testing.T) string {
 	fmt.Fprintf(&b, "# Rules\n\n%d rules. An *error* is something that the service, or Apache Kafka's own parser, rejects. A *warning* is\n"+
 		"something that it accepts, but that will probably cause trouble. An *info* is a remark. Each rule has an example that\n"+
 		"breaks it. [SOURCES.md](../fsm/SOURCES.md) explains the confidence, and lists the documents that are cited.\n"+
-		"[Link modes and pairs](README.md) shows valid links.\n\n", len(all))
+		"[The guide](README.md#the-three-kinds-of-links) shows valid links.\n\n", len(all))
 	b.WriteString(ruleIndex(t, all))
 
 	b.WriteString("\n# The rules in detail\n")

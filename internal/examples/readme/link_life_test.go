@@ -1,6 +1,6 @@
 package readme_test
 
-// These tests do the steps of "Change or delete a link" in validate/README.md, of "Creating a half again" in
+// These tests do the steps of "Delete a link" in validate/README.md, of "Creating a half again" in
 // RECOVERY.md, and of a failback after a forced deletion in OUTAGE.md.
 
 import (
