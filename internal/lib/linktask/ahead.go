@@ -13,7 +13,12 @@ type Destination struct {
 	Active func(group string) bool
 	// Hides reports whether Commits may lack offsets of a group, because its read has failed or a transaction is open.
 	Hides func(group string) bool
+	// Doubts is the result of [Rules.FindDoubts].
+	Doubts map[string]Doubt
 }
+
+// Skips reports whether a sync leaves the offsets of a group alone.
+func (d Destination) Skips(group string) bool { return d.Active(group) || d.Doubts[group] != 0 }
 
 // Doubt is why a sync leaves the offsets of a group alone, although the group is not active here.
 type Doubt int
@@ -26,19 +31,22 @@ const (
 	Unread
 )
 
-// FindDoubts returns the groups to leave alone, by their names here. A group that was seen to commit on the source last is
-// not among them. The commits of the source are sorted by group, and [Rules.Note] must have seen their groups.
-func (r *Rules) FindDoubts(h *History, source []Commit, here Destination) (doubts map[string]Doubt) {
+// FindDoubts returns the selected groups to leave alone, by their names here. A group that was seen to commit on the source
+// last is not among them. The commits of the source are sorted by group, and [Rules.Note] must have seen their groups.
+func (r *Rules) FindDoubts(h *History, source []Commit, here Destination) map[string]Doubt {
 	changed := r.changedHere(h, here.Commits)
 	var local map[position]Commit
 
-	doubts = map[string]Doubt{}
+	doubts := map[string]Doubt{}
 	for g, commits := range h.knownGroups(source) {
-		name, _ := r.Group(g.name)
-		hasNews := slices.ContainsFunc(commits, g.hasCommitted) || len(g.commits) == 0 && h.hasOldOffsets
+		name, selected := r.Group(g.name)
+		isFromBeforeMirroring := h.hasOldOffsets && len(g.commits) == 0
+		hasNews := isFromBeforeMirroring || slices.ContainsFunc(commits, g.hasCommitted)
 		g.isLastThere = (g.isLastThere || hasNews) && !changed[g.name]
+		g.runsHere = here.Active(name) || changed[g.name]
+
 		switch {
-		case here.Active(name):
+		case !selected, here.Active(name):
 		case here.Hides(name) && !hasNews:
 			doubts[name] = Unread
 		case !g.isLastThere:
