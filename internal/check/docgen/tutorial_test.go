@@ -29,6 +29,18 @@ func declarations(file string, names ...string) func(*testing.T, *tree.Tree) str
 	}
 }
 
+// wholeFile renders a file below internal/examples as a block.
+func wholeFile(language, file string) func(*testing.T, *tree.Tree) string {
+	return func(t *testing.T, tr *tree.Tree) string {
+		t.Helper()
+		text, err := os.ReadFile(filepath.Join(tr.Root, "internal", "examples", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return codeBlock(language, string(text))
+	}
+}
+
 // declarationsByName returns the text of the declarations of a file. Methods can share a name.
 func declarationsByName(t *testing.T, file string) map[string][]string {
 	t.Helper()

@@ -1,0 +1,20 @@
+clusters:
+  lkc-east: ${EAST_URL}
+  lkc-west: ${WEST_URL}
+links:
+  dr:
+    halves:
+      lkc-east:
+        configs:
+          link.mode: BIDIRECTIONAL
+          bootstrap.servers: lkc-west.example.com:9092
+      lkc-west:
+        configs:
+          link.mode: BIDIRECTIONAL
+          bootstrap.servers: lkc-east.example.com:9092
+          security.protocol: SASL_SSL
+          sasl.mechanism: PLAIN
+          sasl.jaas.config: >-
+            org.apache.kafka.common.security.plain.PlainLoginModule required
+            username="link" password="${LINK_PASSWORD}";
+        topics: [orders]
