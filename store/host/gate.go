@@ -51,11 +51,11 @@ var ErrReadOnly = errors.New("host: the topic is a mirror topic, and read-only")
 // with UNEXPECTED_TRUNCATION, after about 5 seconds if the source is shorter. The topic may have the source's configs.
 // A failover keeps the producers' records.
 //
-// The Gate misses this race after a restart or a change of the leader before the first copy, or if the name has been in
-// a reversal or a restore. The producer's log then looks like an earlier copy. Unless [Server].PrefixOfSource finds a
-// difference, the producer's records are removed or taken for copies, and the host only warns that the topic "has a log
-// before its first copy". To exclude that loss, return [Failed] from Fetch and Drain if a new mirror topic begins with
-// a producer's records. The example in internal/e2e/replicator/compare.go decides that by producer ids.
+// The Gate misses this race after a restart or a change of the leader before the first copy. The producer's log then looks
+// like an earlier copy. Unless [Server].PrefixOfSource finds a difference, the producer's records are removed or taken for
+// copies, and the host only warns that the topic "has a log before its first copy". To exclude that loss, return [Failed]
+// from Fetch and Drain if a new mirror topic begins with a producer's records. The example in
+// internal/e2e/replicator/compare.go decides that by producer ids, and a [Copier] by its saved state.
 type Gate struct {
 	producers bool
 	// admitted is when the producers of an ordinary topic were first admitted. It is kept when producers are rejected
@@ -192,12 +192,10 @@ func (g *Gate) checkNotCreatedByProducers(ctx context.Context, cluster *store.Cl
 	}
 
 	// FAILED can't be undone, so exclude the harmless cases. The Gate may only be outdated: the server did not replace
-	// it after a deletion or an import, or it has missed the Fence of a former source.
+	// it after a deletion or an import. The log is no former source, because Fence resets the Gate.
 	hadLog := m.TopicID != "" || m.Copy.HadRecords // CheckSource stores both before the first copy
 	isImported := g.admitted.Sub(m.StateTime) > creationLasts
-	beganEmpty := m.Copy.FirstOffsets != nil && !m.Copy.HadRecords
-	mayBeFormerSource := m.State.Attempt > 0 && !beganEmpty
-	if !hadLog || isImported || mayBeFormerSource {
+	if !hadLog || isImported {
 		return nil
 	}
 	return Failed(link.MirrorUnexpectedTruncation, fmt.Errorf("a client has created topic %q while it became a mirror topic; "+
