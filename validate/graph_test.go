@@ -168,7 +168,7 @@ func TestGraphAgainstSimulation(t *testing.T) {
 			got[p.Code] = true
 		}
 		want := simulate(links)
-		for _, code := range []link.Code{ruleGraphOwner.Code, ruleGraphContested.Code, ruleGraphPrefixMet.Code, ruleGraphEcho.Code, ruleGraphCycle.Code, ruleGraphChain.Code} {
+		for _, code := range []link.Code{ruleGraphOwner.Code, ruleGraphContested.Code, ruleGraphPrefixMet.Code, ruleGraphEcho.Code, ruleGraphCycle.Code, ruleGraphNamedCycle.Code, ruleGraphChain.Code} {
 			// Of several possible clashes of one link only the first is told.
 			if code == ruleGraphContested.Code || code == ruleGraphPrefixMet.Code {
 				if got[code] && !want[code] {
@@ -176,9 +176,9 @@ func TestGraphAgainstSimulation(t *testing.T) {
 				}
 				continue
 			}
-			// Of several ways back the shortest is told, which may be of either
+			// Of several ways back the shortest is told, which may be of any
 			// kind.
-			if code == ruleGraphEcho.Code || code == ruleGraphCycle.Code {
+			if code == ruleGraphEcho.Code || code == ruleGraphCycle.Code || code == ruleGraphNamedCycle.Code {
 				if got[code] && !want[code] {
 					t.Fatalf("%s is told: %+v", code, links)
 				}
@@ -194,8 +194,11 @@ func TestGraphAgainstSimulation(t *testing.T) {
 		if clash(want) != clash(got) {
 			t.Fatalf("two owners: want %v, got %v: %+v", want, got, links)
 		}
-		if round := want[ruleGraphEcho.Code] || want[ruleGraphCycle.Code]; round != (got[ruleGraphEcho.Code] || got[ruleGraphCycle.Code]) {
-			t.Fatalf("a way back: want %v, got %v: %+v", round, got, links)
+		wayBack := func(m map[link.Code]bool) bool {
+			return m[ruleGraphEcho.Code] || m[ruleGraphCycle.Code] || m[ruleGraphNamedCycle.Code]
+		}
+		if wayBack(want) != wayBack(got) {
+			t.Fatalf("a way back: want %v, got %v: %+v", want, got, links)
 		}
 	})
 }
@@ -240,31 +243,67 @@ func simulate(links []GraphLink) map[link.Code]bool {
 			}
 		}
 	}
-	var travel func(start string, visited []string, name string, bare bool)
-	travel = func(start string, visited []string, name string, bare bool) {
+
+	// A way follows auto-create. It follows a named mirror topic on its first link, and on any link if it has no prefix.
+	type way struct {
+		clusters []string
+		name     string
+		// hasPrefix, hasAuto and hasLaterNamed are about its links.
+		hasPrefix, hasAuto, hasLaterNamed bool
+	}
+	var travel func(w way)
+	follow := func(w way, l *GraphLink, isAuto bool) {
+		w.hasPrefix = w.hasPrefix || l.Prefix != ""
+		w.hasAuto = w.hasAuto || isAuto
+		w.hasLaterNamed = w.hasLaterNamed || !isAuto && len(w.clusters) > 1
+		switch {
+		case w.hasPrefix && w.hasLaterNamed, slices.Contains(w.clusters[1:], l.To):
+		case l.To != w.clusters[0]:
+			w.clusters, w.name = append(slices.Clone(w.clusters), l.To), l.Prefix+w.name
+			travel(w)
+		case w.hasPrefix:
+			found[ruleGraphEcho.Code] = true
+		case w.hasAuto:
+			found[ruleGraphCycle.Code] = true
+		default:
+			found[ruleGraphNamedCycle.Code] = true
+		}
+	}
+	travel = func(w way) {
 		for i := range links {
 			l := &links[i]
-			first := len(visited) == 0
-			if at := append([]string{start}, visited...); l.From != at[len(at)-1] || l.From == l.To || slices.Contains(visited, l.To) || !auto(l, name) && !(first && asked(l, name)) {
+			if l.From != w.clusters[len(w.clusters)-1] || l.From == l.To {
 				continue
 			}
-			stays := bare && l.Prefix == ""
-			switch {
-			case l.To == start && stays:
-				found[ruleGraphCycle.Code] = true
-			case l.To == start:
-				found[ruleGraphEcho.Code] = true
-			default:
-				travel(start, append(slices.Clone(visited), l.To), l.Prefix+name, stays)
+			if auto(l, w.name) {
+				follow(w, l, true)
+			}
+			if asked(l, w.name) {
+				follow(w, l, false)
 			}
 		}
 	}
 	for _, start := range []string{"A", "B", "C"} {
 		for _, topic := range someNames {
-			travel(start, nil, topic, true)
+			travel(way{clusters: []string{start}, name: topic})
 		}
 	}
 	return found
+}
+
+// Wherever the cycle begins, a later link has a named mirror topic.
+func TestGraphAndItsSimulationFollowNamedMirrorTopicsOnEachLink(t *testing.T) {
+	links := []GraphLink{
+		{Name: "x", From: "A", To: "B", Topics: everyTopic},
+		{Name: "y", From: "B", To: "C", Mirrors: []string{"ab"}},
+		{Name: "z", From: "C", To: "A", Mirrors: []string{"ab"}},
+	}
+	if got := codesOf(Graph(links)); got != "graph-cycle" {
+		t.Errorf("Graph finds %q, want graph-cycle", got)
+	}
+	if diff := cmp.Diff(map[link.Code]bool{"graph-cycle": true}, simulate(links)); diff != "" {
+		t.Errorf("the simulation finds (-want +got):\n%s", diff)
+	}
 }
 
 func TestGraphOf(t *testing.T) {
