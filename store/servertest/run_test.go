@@ -254,3 +254,13 @@ func TestAllChecksRunInVirtualTime(t *testing.T) {
 		}
 	})
 }
+
+func TestRunSaysWhyItCannotRunInAFailedTest(t *testing.T) {
+	text := fails(t, func(tb rapid.TB) {
+		tb.Errorf("an earlier check")
+		Run(tb, right(t), nil)
+	})
+	if !strings.Contains(text, "nothing was checked: the test has already failed") {
+		t.Errorf("the test ends with %q", text)
+	}
+}

@@ -231,6 +231,15 @@ func TestAFailoverMayWaitOnlyForAnOldStop(t *testing.T) {
 	}
 }
 
+func TestCheckClientSaysWhyItCannotRunInAFailedTest(t *testing.T) {
+	report := &rapidReport{T: t}
+	report.Errorf("an earlier check")
+	storetest.CheckClient(report, opener(""), storetest.Failover)
+	if !strings.Contains(report.text, "nothing was checked: the test has already failed") {
+		t.Errorf("the report is %q", report.text)
+	}
+}
+
 func TestARunThatSkipsAllSaysWhy(t *testing.T) {
 	setChecks(t, 1)
 	report := reportOf(t, func(*storetest.Env) (storetest.Pass, error) {
