@@ -75,6 +75,19 @@ func (a adminCall) reads() bool {
 	return a.Method == "Offsets" || a.Method == "TopicConfigs" || a.Method == "ACLs"
 }
 
+// offsetList has the offsets of a group by partition. It is compared and shown as one value.
+type offsetList []int64
+
+func (l offsetList) MarshalText() ([]byte, error) { return fmt.Append(nil, []int64(l)), nil }
+
+// at returns 0 for a missing partition.
+func (l offsetList) at(partition int) int64 {
+	if partition < len(l) {
+		return l[partition]
+	}
+	return 0
+}
+
 // ask makes the call. Only a read has a result.
 func (a adminCall) ask(ctx context.Context, admin Admin) (result object, err error) {
 	switch a.Method {
@@ -92,7 +105,7 @@ func (a adminCall) ask(ctx context.Context, admin Admin) (result object, err err
 		for len(offsets) > 0 && offsets[len(offsets)-1] == 0 {
 			offsets = offsets[:len(offsets)-1]
 		}
-		result = object{"offsets": fmt.Sprint(offsets)}
+		result = object{"offsets": offsetList(offsets)}
 	case "TopicConfigs":
 		var configs map[string]string
 		configs, err = admin.TopicConfigs(ctx, a.Cluster, a.Topic)

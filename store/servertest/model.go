@@ -36,6 +36,7 @@ type model struct {
 	// that it has read last, as a host does, and the longer log may let it commit higher ones than the model has.
 	copiedWithoutOffsets map[thing]bool
 	openOffsets          map[string]bool
+	stranded             map[offsetAt]stranded
 	// openRemotes has the links that were created without the id of the other cluster. A system may learn it.
 	openRemotes map[thing]bool
 	// hasOpenACLs is set once a system may have refused to copy an ACL. wasActive has the groups that have run.
@@ -57,7 +58,7 @@ func (m *model) Reset(context.Context) error {
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
 		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
-		openRemotes: map[thing]bool{}, wasActive: map[groupAt]bool{},
+		openRemotes: map[thing]bool{}, wasActive: map[groupAt]bool{}, stranded: map[offsetAt]stranded{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -157,6 +158,7 @@ func (m *model) Settle(ctx context.Context) error {
 
 	m.noteMovedGroups()
 	_, err := m.world.Settle(ctx)
+	m.noteStrandedCopies()
 	m.noteOpenACLs(ctx)
 	for _, at := range orphans {
 		if m.mirrors[at].State.Status == link.MirrorFailed && m.hasSource(at) {

@@ -64,3 +64,51 @@ func TestWhichCallsAreLeftOpen(t *testing.T) {
 		})
 	}
 }
+
+// otherOffset is a right system until a link is deleted. From then on, one group has another offset on one cluster.
+type otherOffset struct {
+	modelAdmin
+	at     groupAt
+	offset int64
+}
+
+func (o otherOffset) Offsets(ctx context.Context, cluster, group, topic string) ([]int64, error) {
+	if o.at == (groupAt{cluster, group}) && len(o.links) == 0 && len(o.past) > 0 {
+		return []int64{o.offset}, nil
+	}
+	return o.modelAdmin.Offsets(ctx, cluster, group, topic)
+}
+
+func TestAStrandedOffsetMayOnlyBeLoweredToTheEnd(t *testing.T) {
+	const calls = `
+{"method":"POST","path":"/clusters/west/topics","body":{"topic_name":"T","partitions_count":1}}
+{"method":"POST","path":"/clusters/east/links?link_name=L","body":{"source_cluster_id":"west","configs":[{"name":"bootstrap.servers","value":"west.example.com:9092"}]}}
+{"method":"POST","path":"/clusters/east/links/L/mirrors","body":{"source_topic_name":"T"}}
+{"method":"POST","path":"/servertest/admin","body":{"admin":"CommitOffsets","cluster":"east","group":"g","topic":"T","offsets":[80]}}
+{"method":"DELETE","path":"/clusters/east/links/L?force=true"}`
+
+	probe := right(t)
+	if err := Replay(t.Context(), modelAdmin{probe}, strings.NewReader(calls), nil); err != nil {
+		t.Fatal(err)
+	}
+	end := probe.stranded[offsetAt{groupAt{"east", "g"}, "T", 0}].end
+
+	for name, c := range map[string]struct {
+		at      groupAt
+		offset  int64
+		isRight bool
+	}{
+		"kept":              {groupAt{"east", "g"}, 80, true},
+		"lowered":           {groupAt{"east", "g"}, end, true},
+		"another offset":    {groupAt{"east", "g"}, 79, false},
+		"another group":     {groupAt{"east", "h"}, end, false},
+		"the other cluster": {groupAt{"west", "g"}, end, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			err := Replay(t.Context(), otherOffset{modelAdmin{right(t)}, c.at, c.offset}, strings.NewReader(calls), nil)
+			if (err == nil) != c.isRight {
+				t.Errorf("with the offset %d and the end %d, Replay returns %v", c.offset, end, err)
+			}
+		})
+	}
+}
