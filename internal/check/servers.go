@@ -21,6 +21,9 @@ func (g *gate) postgresSteps() []step {
 	return append([]step{deployments}, g.serverSteps("postgres", "TestDeepPostgres", required)...)
 }
 
+// seedFlags has the flag for the first seed of each package whose tests with servers draw their cases.
+var seedFlags = map[string]string{"internal/examples/migration": "-kafka.seed", "validate/internal/verdicts": "-seed"}
+
 // serverSteps returns a step of a job for each package with tests whose names have a prefix.
 func (g *gate) serverSteps(job, prefix string, env ...string) []step {
 	packages, err := g.findTests(prefix)
@@ -33,19 +36,25 @@ func (g *gate) serverSteps(job, prefix string, env ...string) []step {
 
 	var list []step
 	for _, p := range packages {
-		run := func(ctx context.Context) result { return g.testWithoutSkips(ctx, p, prefix, env) }
+		with := func(flags ...string) func(context.Context) result {
+			return func(ctx context.Context) result { return g.testWithoutSkips(ctx, p, prefix, env, flags) }
+		}
+		run := with()
+		if seedFlag := seedFlags[p.dir]; seedFlag != "" {
+			run = g.seeded(func(seed string) func(context.Context) result { return with(seedFlag + "=" + seed) })
+		}
 		list = append(list, step{job + "/" + p.dir, strings.Join(p.names, ", "), run})
 	}
 	return list
 }
 
 // testWithoutSkips runs the tests and shows their logs. Each must pass, and none may skip a part.
-func (g *gate) testWithoutSkips(ctx context.Context, p packageTests, prefix string, env []string) result {
+func (g *gate) testWithoutSkips(ctx context.Context, p packageTests, prefix string, env, flags []string) result {
 	own := *g
 	own.tests = &testResults{verbose: true}
 	err := own.goTest(ctx, command{
 		dir: p.dir, env: env,
-		args: []string{"-count=1", "-vet=off", "-timeout=" + deepTimeout.String(), "-run=^" + prefix, "."},
+		args: append([]string{"-count=1", "-vet=off", "-timeout=" + deepTimeout.String(), "-run=^" + prefix, "."}, flags...),
 	})
 	if err != nil {
 		return resultOf(err)
