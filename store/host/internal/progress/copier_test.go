@@ -54,7 +54,7 @@ func (c copierPlane) Fetch(ctx context.Context, job *host.Job) error {
 	}
 	err := c.Copier.Fetch(ctx, job)
 	if ctx.Err() != nil {
-		time.Sleep(c.p.StopTime)
+		time.Sleep(c.p.delay(c.p.StopTime))
 	}
 	return err
 }
@@ -131,8 +131,7 @@ func (s *site) callServer(call func(*process) error) (err error) {
 		if err = call(p); err == nil || errors.Is(err, host.ErrReadOnly) {
 			return err
 		}
-		isLate := errors.Is(err, store.ErrNotYet) && s.RoundTrip >= time.Second // a mirror topic's creation outlasts its patience
-		if !s.faulted.Load() && !isLate && s.ctx.Err() == nil {
+		if !s.isHindered() && s.ctx.Err() == nil {
 			s.fail("there was no fault, but a client of %s gets: %w", s.id, err)
 		}
 		if err := sleep.For(s.ctx, time.Second); err != nil {

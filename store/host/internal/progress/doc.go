@@ -1,9 +1,18 @@
-// Package progress has only tests: the property that the real Work and Run finish every verb once faults
-// have ended, and that meanwhile no topic has two writers, no record is lost, and every status and reason is true.
-// Up to three clusters of up to three processes each run in virtual time, with logs, producers and a consumer group.
-// Every third seed runs on a host.Copier, with one process for each cluster.
-// A scenario has up to 300 links and 2000 topics. The test also compares host.Status with the store every second, and the
-// calls of Options.Changed with the events of Watch.
+// Package progress has only tests, which play random histories with faults on the real Work and Run, in virtual time.
+//
+// A scenario of TestProgress has up to three clusters of up to three processes each, with logs, producers and a consumer
+// group, and up to 300 links and 2000 topics. Every third seed runs on a host.Copier, with one process for each cluster.
+// Three rules judge it:
+//
+//  1. Under faults and overload, only safety counts. A topic has one writer, and keeps its records and offsets, also in a
+//     promotion (roles_test.go, records_test.go). Each reason names an injected fault or an operator's act (reasons_test.go).
+//  2. Then everything is healed, also a slow store, and all work must end within one fixed limit (end_test.go). In a third
+//     of the runs the other clusters stay dead, and each failover must end.
+//  3. Only on a quick store are statuses and speed judged (status_test.go), and the calls of Options.Changed complete. A call
+//     that hangs must show in the status. Package scale measures the speed on slow stores.
+//
+// If a seed fails, first decide whether the library is wrong. An excuse names a fact of the run, and holds no estimate of the
+// host's speed. After each change of a rule, run the faults of package planted, which the test must still find.
 //
 // The other properties always run on a Copier. The job progress plays so many scenarios of each:
 //
@@ -22,7 +31,7 @@
 // To run them:
 //
 //	go test ./store/host/internal/progress    # the same seeds each time
-//	go run ./internal/check -deep=progress    # 3000 seeds
+//	go run ./internal/check -deep=progress    # 3000 seeds that begin with the date, and the planted faults
 //	RAPID_SEED=57 RAPID_CHECKS=1 go test ./store/host/internal/progress -run 'Progress$' -progress.log -progress.shrink
 //
 // A seed fixes the scenario, but not the order of goroutines within an instant, so add -count to repeat a rare failure.

@@ -91,6 +91,9 @@ func (p *process) fetched() map[string]*store.Link {
 
 // remaining returns for how long a fault still lasts.
 func (p *process) remaining(kind stepKind) time.Duration {
+	if kind == p.Outage && p.isCutOff.Load() {
+		return forEver
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return max(time.Until(p.until[kind]), 0)
@@ -126,8 +129,8 @@ func (p *process) awaken() {
 // slowAfter is the time from which on scenario.SlowHost applies.
 const slowAfter = 5 * time.Second
 
-func (p *process) isSlow() bool {
-	return p.SlowHost > 0 && p.name == "west-1" && time.Since(p.began) >= slowAfter
+func (p *process) isSlowHost() bool {
+	return p.SlowHost > 0 && p.name == "west-1" && time.Since(p.began) >= slowAfter && !p.isHealed.Load()
 }
 
 // connect waits for a connection to the store, in the order of arrival.
@@ -153,8 +156,8 @@ func (p *process) travel(ctx context.Context) error {
 	}
 
 	p.awaken()
-	roundTrip := p.RoundTrip
-	if p.isSlow() {
+	roundTrip := p.delay(p.RoundTrip)
+	if p.isSlowHost() {
 		roundTrip = p.SlowHost
 	}
 	delay := roundTrip/2 + time.Duration(p.draw(slowStore, 500))*time.Millisecond + p.remaining(storeHangs)
@@ -200,7 +203,6 @@ func (p *process) request(ctx context.Context, send func() error) error {
 }
 
 func (p *process) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
-	began := time.Now()
 	release, err := p.connect(ctx)
 	if err != nil {
 		return 0, err
@@ -230,41 +232,13 @@ func (p *process) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		rev, err = p.store.Commit(ctx, t)
 	}
 	lost := p.travel(ctx) != nil
-	if fate == 2 || isAnswerTooLate(ctx, began) || p.hasBatchOutlasted(ctx) || p.mayLoseAnswers() {
+	if fate == 2 || p.mayLoseAnswers() {
 		p.store.excuse(rev)
 	}
 	if lost || fate == 1 || fate == 2 {
 		return 0, kv.ErrUnknownOutcome
 	}
 	return rev, err
-}
-
-type callersDeadlineKey struct{}
-
-// withCallersDeadline repeats the deadline of ctx as a value. The context of a batch has its first caller's values, but
-// no deadline: the store cancels it when all its callers have given up.
-func withCallersDeadline(ctx context.Context) context.Context {
-	deadline, limited := ctx.Deadline()
-	if !limited {
-		return ctx
-	}
-	return context.WithValue(ctx, callersDeadlineKey{}, deadline)
-}
-
-// isAnswerTooLate reports whether a commit has outlasted its caller's deadline for so long that Options.Changed may miss it.
-func isAnswerTooLate(ctx context.Context, began time.Time) bool {
-	const grace = 250 * time.Millisecond
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return time.Since(began) >= grace
-	}
-	deadline, limited := ctx.Value(callersDeadlineKey{}).(time.Time)
-	return limited && ctx.Err() != nil && time.Since(deadline) >= grace
-}
-
-// hasBatchOutlasted reports whether a commit was canceled on a store so slow that a batch, which first reads its counters,
-// can outlast the time for which its callers wait. A backend does not see the contexts of those callers.
-func (p *process) hasBatchOutlasted(ctx context.Context) bool {
-	return p.RoundTrip >= time.Second && p.MaxBatch != 1 && errors.Is(ctx.Err(), context.Canceled)
 }
 
 // commitLate is a commit that arrives after its caller has given up.
@@ -286,7 +260,7 @@ func (p *process) mayLoseAnswers() bool {
 	defer p.mu.Unlock()
 
 	lately := func(kind stepKind) bool { return time.Since(p.until[kind]) < 3*time.Second }
-	return p.killed || p.isSlow() || slices.ContainsFunc([]stepKind{storeHangs, stall, slowStore}, lately)
+	return p.killed || slices.ContainsFunc([]stepKind{storeHangs, stall, slowStore}, lately)
 }
 
 // overtake is another writer, which writes a counter of t again before t arrives.
@@ -343,7 +317,7 @@ func (p *process) watch(ctx context.Context, prefix string, from kv.Revision) it
 // withhold is the rest of a deaf watch, from its first missed revision on. The fault may have begun long ago. It
 // shows now, or, if only a heartbeat was missed, with the first change of a link or a mirror topic.
 func (p *process) withhold(ctx context.Context, prefix string, missed kv.Revision) {
-	p.disturb(0)
+	p.note(deafWatch, 0)
 	for change, err := range p.store.copied.Watch(ctx, prefix, max(missed, 1)-1) {
 		if err != nil || strings.HasSuffix(change.Key, "/w") { // the note of a change
 			break
@@ -351,7 +325,7 @@ func (p *process) withhold(ctx context.Context, prefix string, missed kv.Revisio
 	}
 
 	if ctx.Err() == nil {
-		p.disturb(0)
+		p.note(deafWatch, 0)
 	}
 	<-ctx.Done()
 }

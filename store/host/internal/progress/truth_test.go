@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -116,8 +115,8 @@ func (s *site) noteChange(_ context.Context, e store.WatchEvent) {
 	s.changed.add(&e)
 }
 
-// compareChanges requires that Options.Changed has got each event of Watch once, unless a fault has lost the
-// answer to its commit, and no other event.
+// compareChanges requires that Options.Changed has got each event of Watch once, unless a fault or a slow store
+// may have lost the answer to its commit, and no other event.
 func (r *run) compareChanges() error {
 	var watched, changed []map[change]int
 	time.Sleep(time.Millisecond) // the watches catch up
@@ -141,13 +140,10 @@ func (r *run) compareChanges() error {
 func (s *site) compareChangeSets(watched, changed, all map[change]int) error {
 	// Within a batch, Watch gives the event of a mirror topic that has ended the revision before its own.
 	for c := range watched {
-		if s.RoundTrip > 250*time.Millisecond && strings.HasPrefix(c.name, "peer-") {
-			continue // the other cluster's PeerTimeout may have ended the call during its commit
-		}
-
 		later := c
 		later.revision++
-		if changed[c]+changed[later] == 0 && !s.store.isExcused(c.revision) && !s.store.isExcused(later.revision) {
+		isExcused := !s.isQuick() || s.store.isExcused(c.revision) || s.store.isExcused(later.revision)
+		if changed[c]+changed[later] == 0 && !isExcused {
 			return fmt.Errorf("%s: Changed has missed %+v", s.id, c)
 		}
 	}
@@ -170,8 +166,6 @@ type truth struct {
 	mirrors map[string]*trueMirror
 	// deletedDown has by name when a link that was down was last deleted. A status may still show it beside its successor.
 	deletedDown map[string]time.Time
-	// calmFrom is the time from which on all work has a host that knows of it.
-	calmFrom time.Time
 }
 
 type trueLink struct {
@@ -186,10 +180,9 @@ func (l *trueLink) isDown() bool {
 
 type trueMirror struct {
 	*store.Mirror
-	since   time.Time
-	fetched time.Time // when it was last seen to be fetched
-	// shown is when a status last had a failure for it while no Fetch timed out, or zero.
-	shown time.Time
+	since time.Time
+	// noticed is when it was last seen to be fetched, or to have a cause not to be.
+	noticed time.Time
 }
 
 func (s *site) followTruth() (*truth, error) {
@@ -268,21 +261,15 @@ func (t *truth) link(name string) *store.Link {
 	return nil
 }
 
-func (t *truth) mirrorsOfActiveLinks() (mirrors []*store.Mirror) {
+func (t *truth) mirrorsWhere(holds func(*store.Mirror, *store.Link) bool) (mirrors []*store.Mirror) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, m := range t.mirrors {
-		if t.links[m.Link].Displayed() == link.LinkActive {
+		if holds(m.Mirror, t.links[m.Link].Link) {
 			mirrors = append(mirrors, m.Mirror)
 		}
 	}
 	return mirrors
 }
 
-func (t *truth) disturbUntil(end time.Time) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if end.After(t.calmFrom) {
-		t.calmFrom = end
-	}
-}
+func hasActiveLink(_ *store.Mirror, l *store.Link) bool { return l.Displayed() == link.LinkActive }
