@@ -224,6 +224,7 @@ func checkFireLink(t *testing.T, holds func(*firedLink) bool) {
 		}
 		seen := fsm.LinkObservation{
 			Validated: rapid.Bool().Draw(t, "validated"), Unused: rapid.Bool().Draw(t, "unused"), Force: rapid.Bool().Draw(t, "force"),
+			NewAddress: rapid.Bool().Draw(t, "new address"),
 		}
 		newPaused := rapid.Bool().Draw(t, "new cluster.link.paused")
 

@@ -44,9 +44,11 @@ var (
 	// No source says in which states a link can fail.
 	alsoFatal = cited{"L19", inf, "OAS 20541, 20618, 20771; DOC-IDX"}
 	repaired  = cited{"L20", inf, "unpublished"}
-	rotated   = cited{"L15", doc, "DOC-CL; TF 39-53"}
-	noLink    = cited{"L26", doc, "OAS 19726; KCP:359-363"}
-	same      = cited{"M5", inf, "setting a config to its present value"}
+	// The source shows the recovery, but not the state in which the half awaits its next probe.
+	readdressed = cited{"L20", inf, "KCP2 linkhealth_e2e_test.go"}
+	rotated     = cited{"L15", doc, "DOC-CL; TF 39-53"}
+	noLink      = cited{"L26", doc, "OAS 19726; KCP:359-363"}
+	same        = cited{"M5", inf, "setting a config to its present value"}
 )
 
 func linkAbsentRows() []Row {
@@ -101,7 +103,10 @@ func linkUnavailableRows() []Row {
 
 func linkFailedRows() []Row {
 	s := at(linkFailed)
-	return slices.Concat(s.present(), []Row{
+	return slices.Concat([]Row{
+		s.goes(EventConfigChange, need(NewAddress|LinkIsPaused), linkPaused, readdressed),
+		s.goes(EventConfigChange, need(NewAddress), linkUnavailable, readdressed),
+	}, s.present(), []Row{
 		s.skip(EventPauseLink, need(LinkIsPaused), codes.AlreadySo, same),
 		s.goes(EventPauseLink, always, linkFailed, silent),
 		s.goes(EventResumeLink, need(LinkIsPaused), linkFailed, silent),
@@ -189,6 +194,10 @@ func moveLink(s *HalfState, e *LinkEvent) {
 		s.Paused = true
 	case EventResumeLink:
 		s.Paused = false
+	case EventConfigChange:
+		if before == Failed && e.Facts.Has(NewAddress) {
+			s.Health = Unavailable
+		}
 	case EventProbeFailed:
 		if linkFacts(s, e).Has(Threshold) {
 			s.Health = Unavailable

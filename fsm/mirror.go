@@ -195,7 +195,7 @@ func pausedRows() []Row {
 
 func pendingStoppedRows() []Row {
 	s := at(pendingStopped)
-	citeSecondPromote := cited{"T27", inf, "no evidence"}
+	citeSecondPromote := cited{"T27", inf, "KCP2 clusterlink.go:26-29"}
 	citeFailoverMidPromote := cited{"T33", obs, "LAB5"}
 	return s.and([]Row{
 		s.ok(EventPause, Guard{Need: Stalled | ReverseUnderWay, Forbid: strictProfile}, link.MirrorPaused, citeGivingUp),

@@ -30,6 +30,11 @@ func editionOf(s string) *Options {
 func TestAlter(t *testing.T) {
 	const noFilter = "sync-without-filter"
 	filters := syncingACLs[3]
+	syncingGroups := []string{
+		"consumer.offset.sync.enable", "true",
+		"consumer.offset.group.filters", `{"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE"}]}`,
+	}
+	endOffsetSync := []link.ConfigChange{link.SetConfig("consumer.offset.sync.enable", "false")}
 	for _, tc := range []struct {
 		name    string
 		current *Current
@@ -72,6 +77,9 @@ func TestAlter(t *testing.T) {
 		{name: "read-only at its default", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("cluster.link.retry.timeout.ms", "300000")}, opts: editionOf("cloud"), want: []brief{{ruleCloudReadOnly.Code, "/data/0/name", "cluster.link.retry.timeout.ms"}}},
 
 		{name: "clears", current: saslCurrent("acl.sync.enable", "TRUE", "acl.filters", filters), changes: []link.ConfigChange{link.DeleteConfig("acl.sync.enable")}, want: []brief{{ruleChangeClears.Code, "/data/0/name", "acl.sync.enable"}}},
+		{name: "Cloud clears groups", current: saslCurrent(syncingGroups...), changes: endOffsetSync, opts: editionOf("cloud"), want: []brief{{ruleChangeClears.Code, "/data/0/name", "consumer.offset.sync.enable"}}},
+		{name: "Platform keeps groups", current: saslCurrent(syncingGroups...), changes: endOffsetSync, opts: editionOf("platform:8.1")},
+		{name: "Platform may clear ACLs", current: saslCurrent(syncingACLs...), changes: []link.ConfigChange{link.SetConfig("acl.sync.enable", "false")}, opts: editionOf("platform:8.1"), want: []brief{{ruleChangeClears.Code, "/data/0/name", "acl.sync.enable"}}},
 		{name: "nothing to clear", current: saslCurrent("acl.sync.enable", "true"), changes: []link.ConfigChange{link.SetConfig("acl.sync.enable", "false")}},
 		{name: "cleared by hand", current: saslCurrent("acl.sync.enable", "true", "acl.filters", filters), changes: []link.ConfigChange{link.SetConfig("acl.sync.enable", "false"), link.DeleteConfig("acl.filters")}},
 		{name: "off already", current: saslCurrent("acl.sync.enable", "false"), changes: []link.ConfigChange{link.DeleteConfig("acl.sync.enable")}},

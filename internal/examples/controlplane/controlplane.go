@@ -80,7 +80,9 @@ func (c *Cluster) AlterConfigs(name string, body []byte) error {
 		stored := link.DecodeCreateRequest(row.Body)
 		stored.Configs = validate.ApplyChanges(current.Configs, request.Changes)
 		row.Body, row.Half.Config = stored.AppendJSON(nil), fsm.HalfConfigOf(stored.Configs)
-		row.Half, err = row.Half.FireLink(fsm.LinkEvent{Name: fsm.EventConfigChange}, fsm.LinkObservation{})
+		before, _ := (&link.CreateRequest{Configs: current.Configs}).Value("bootstrap.servers")
+		after, _ := stored.Value("bootstrap.servers")
+		row.Half, err = row.Half.FireLink(fsm.LinkEvent{Name: fsm.EventConfigChange}, fsm.LinkObservation{NewAddress: after != before})
 		return err
 	})
 }

@@ -27,8 +27,7 @@ const (
 
 // Sources of the rows: the check of state changes in Apache's repository, and the code of the prototype.
 var (
-	partitionCheck = cited{"M8", link.Documented, "KTRUNK MirrorPartitionMetadata.java"}
-	partitionGuess = cited{"M8", link.Inferred, "KTRUNK MirrorPartitionMetadata.java; KPROTO MirrorMetadataManager.java"}
+	partitionCheck = cited{"M8", link.Documented, "KSTATES"}
 	topicControl   = cited{"M9", link.Inferred, "KPROTO ConfigurationControlManager.java"}
 	topicBroker    = cited{"M9", link.Inferred, "KPROTO KafkaApis.scala; KPROTO ConfigurationControlManager.java"}
 	topicManager   = cited{"M9", link.Inferred, "KPROTO MirrorMetadataManager.java; KPROTO ClusterMirroringIntegrationTest.java"}
@@ -54,15 +53,15 @@ func writeOf(s fsm.State) fsm.Event {
 }
 
 // newPartitionTable builds the table from the accepted changes of state. All other changes are rejected, except that
-// any error leads to FAILED.
+// an error leads to FAILED from each state but UNKNOWN.
 func newPartitionTable() *fsm.Table {
 	type step struct{ from, to fsm.State }
-	const retry = "an automatic retry or recover; in practice it leads to the state before the failure"
-	const unseen = "the check accepts it, and nothing is known to write it"
+	const retry = "an automatic retry or recover, if that was the state before the failure"
 	accepted := map[step]string{
 		{kafkaUnknown, kafkaLogAlignment}:   "the topic is to be mirrored: loop check, then a cut to the last common offset",
 		{kafkaStopped, kafkaLogAlignment}:   "start in the same mirror; records that only this cluster has are cut off",
 		{kafkaLogAlignment, kafkaMirroring}: "the log is cut and all replicas are in sync",
+		{kafkaLogAlignment, kafkaStopped}:   "stop; nothing was copied since the last stop, so the source need not answer",
 		{kafkaEpochFencing, kafkaMirroring}: "the leader epoch was raised",
 		{kafkaULERecovery, kafkaMirroring}:  "the replicas agree again",
 		{kafkaMirroring, kafkaEpochFencing}: "the source's leader epoch is close to the local one, or above it",
@@ -77,10 +76,10 @@ func newPartitionTable() *fsm.Table {
 		{kafkaFailed, kafkaEpochFencing}:    retry,
 		{kafkaFailed, kafkaULERecovery}:     retry,
 		{kafkaFailed, kafkaMirroring}:       retry,
-		{kafkaFailed, kafkaPausing}:         unseen,
-		{kafkaFailed, kafkaPaused}:          unseen,
-		{kafkaFailed, kafkaStopping}:        unseen,
-		{kafkaFailed, kafkaStopped}:         unseen,
+		{kafkaFailed, kafkaPausing}:         retry,
+		{kafkaFailed, kafkaPaused}:          retry,
+		{kafkaFailed, kafkaStopping}:        retry + "; stop, if it was MIRRORING, EPOCH_FENCING, PAUSING or PAUSED",
+		{kafkaFailed, kafkaStopped}:         retry + "; stop, if it was LOG_ALIGNMENT",
 	}
 	var rows []row
 	var events []fsm.Event
@@ -90,11 +89,9 @@ func newPartitionTable() *fsm.Table {
 			switch s := at(from); {
 			case from == to:
 				rows = append(rows, s.goes(writeOf(to), to, partitionCheck).when("the state is written again, after a change of leader"))
-			case ok && from == kafkaFailed:
-				rows = append(rows, s.goes(writeOf(to), to, partitionGuess).when(text))
 			case ok:
 				rows = append(rows, s.goes(writeOf(to), to, partitionCheck).when(text))
-			case to == kafkaFailed && from != kafkaNone:
+			case to == kafkaFailed && from != kafkaNone && from != kafkaUnknown:
 				rows = append(rows, s.goes(writeOf(to), to, partitionCheck).when("any error"))
 			default:
 				rows = append(rows, s.no(writeOf(to), codes.OutOfPlace, partitionCheck))
@@ -148,7 +145,7 @@ func topicRows() []row {
 		mirroring.says(kafkaStart, codes.AlreadyAMirror, refused+"must be stopped before starting", topicBroker).when("TOPIC_ALREADY_IN_CLUSTER_MIRROR in another mirror"),
 		open(mirroring, kafkaDiscover),
 		mirroring.goes(kafkaStop, kafkaStopped, topicBroker).when("every partition is MIRRORING or PAUSED"),
-		mirroring.says(kafkaStopFailed, codes.MirrorFailed, refused+"a partition is FAILED", topicGuess).when("recover has to come first"),
+		mirroring.says(kafkaStopFailed, codes.MirrorFailed, refused+"a partition is FAILED", topicGuess).when("in the prototype, recover has to come first; Apache's table of partitions lets most FAILED ones stop"),
 		mirroring.goes(kafkaPause, kafkaPaused, topicBroker).when("every partition is MIRRORING"),
 		mirroring.no(kafkaResume, codes.OutOfPlace, topicGuess).when("the broker rejects it: not every partition is PAUSED"),
 		stays(mirroring, kafkaRecover, topicBroker).when("only FAILED partitions move"),
