@@ -46,11 +46,11 @@ type World struct {
 	numbers   uint64 // the last number of a topic or writer
 	fetchMax  int
 	kafkaLogs bool
-	// listsUnknownLags is no part of a snapshot.
-	listsUnknownLags bool
-	restores         int // how often a snapshot was restored
-	source           *rand.PCG
-	random           *rand.Rand
+	// listsUnknownLags and delaysLinkErrors are no part of a snapshot.
+	listsUnknownLags, delaysLinkErrors bool
+	restores                           int // how often a snapshot was restored
+	source                             *rand.PCG
+	random                             *rand.Rand
 
 	faults       []*fault
 	blocked      map[work]blockedWork

@@ -144,6 +144,25 @@ func TestOldEdition(t *testing.T) {
 	}
 }
 
+func TestLateErrorsAndPages(t *testing.T) {
+	_, api, stop := start(t, "-late-errors", "-page-size", "1")
+	defer stop()
+	control, demo := strings.TrimSuffix(api, "/kafka/v3")+"/control/", api+"/clusters/lkc-east/links/demo"
+
+	if _, text := get(t, "GET", demo+"/configs", ""); !strings.Contains(text, `"next":"`+demo+"/configs?page_token=") {
+		t.Errorf("the list of configs is %s, want the address of a second page", text)
+	}
+
+	get(t, "POST", control+"reset", "")
+	get(t, "POST", control+"refuse?from=lkc-east&to=lkc-west&refused=true", "")
+	for _, want := range []string{"NO_ERROR", "AUTHENTICATION_ERROR"} {
+		get(t, "POST", control+"step?n=3", "")
+		if _, text := get(t, "GET", demo, ""); !strings.Contains(text, `"link_error":"`+want) {
+			t.Errorf("the link is %s, want %s", text, want)
+		}
+	}
+}
+
 func TestGreeting(t *testing.T) {
 	greeting, api, stop := start(t, "-clusters", "a=kafka-a:9092,b", "-empty", "-login", "a=u:p", "-token", "T")
 	defer stop()
@@ -193,7 +212,7 @@ func TestWrongFlags(t *testing.T) {
 	for args, says := range map[string]string{
 		"-edition clod": "edition", "-login x": "want USER:PASSWORD", "extra": `unexpected argument "extra"`,
 		"-clusters a,a": `"a"`, "-state /nowhere/x/y -clusters ": "cluster", "-listen nowhere": "set another address",
-		"-every -1s": "want 0 or more", "-listen 127.0.0.1:0 -edition cloud:basic": "-edition cloud:basic", "-token=": "empty", "-listen 127.0.0.1:0 -login zz=u:p": `"zz"`, "-listen 127.0.0.1:0 -state /nowhere/x": "/nowhere/x",
+		"-every -1s": "want 0 or more", "-page-size -1": "want 0 or more", "-listen 127.0.0.1:0 -edition cloud:basic": "-edition cloud:basic", "-token=": "empty", "-listen 127.0.0.1:0 -login zz=u:p": `"zz"`, "-listen 127.0.0.1:0 -state /nowhere/x": "/nowhere/x",
 	} {
 		if err := run(t.Context(), strings.Split(args, " "), io.Discard); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("linksim %s: %v, want an error with %q", args, err, says)

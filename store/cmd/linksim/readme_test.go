@@ -13,9 +13,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
-func readme(t *testing.T) string {
+func readme(t *testing.T) string { return read(t, "README.md") }
+
+func read(t *testing.T, file string) string {
 	t.Helper()
-	text, err := os.ReadFile("README.md")
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +32,7 @@ func blocks(page, language string) (list []string) {
 	return list
 }
 
-// The programs on the page print what the page says.
+// The programs on the page and beside it print what the page says.
 func TestReadmePrograms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts other programs")
@@ -39,18 +41,15 @@ func TestReadmePrograms(t *testing.T) {
 	page := readme(t)
 	_, api, stop := start(t)
 	defer stop()
-	for _, tt := range []struct {
-		language, program, needs, file string
-		// block counts from the last one of the language, and output from the first text.
-		block, output int
-	}{
-		{"sh", "sh", "curl", "story.sh", 1, 1},
-		{"python", "python3", "python3", "story.py", 0, 1},
-		{"javascript", "node", "node", "story.mjs", 0, 1},
-		{"sh", "sh", "curl", "logs.sh", 0, 2},
+	scripts, outputs := blocks(page, "sh"), blocks(page, "text")
+	for _, tt := range []struct{ file, program, needs, code, want string }{
+		{"story.sh", "sh", "curl", scripts[0], outputs[1]},
+		{"story.py", "python3", "python3", read(t, "examples/story.py"), outputs[1]},
+		{"story.mjs", "node", "node", read(t, "examples/story.mjs"), outputs[1]},
+		{"logs.sh", "sh", "curl", scripts[1], outputs[2]},
 	} {
 		t.Run(tt.file, func(t *testing.T) {
-			if tt.file == "story.py" || tt.file == "story.mjs" { // the same story as story.sh
+			if tt.program != "sh" { // the same story as story.sh
 				testsize.NeedsFull(t)
 			}
 			for _, name := range []string{tt.program, tt.needs} {
@@ -59,8 +58,7 @@ func TestReadmePrograms(t *testing.T) {
 				}
 			}
 			file := filepath.Join(t.TempDir(), tt.file)
-			all, want := blocks(page, tt.language), blocks(page, "text")[tt.output]
-			code := strings.ReplaceAll(all[len(all)-1-tt.block], "http://127.0.0.1:8090", strings.TrimSuffix(api, "/kafka/v3"))
+			code := strings.ReplaceAll(tt.code, "http://127.0.0.1:8090", strings.TrimSuffix(api, "/kafka/v3"))
 			if err := os.WriteFile(file, []byte(code), 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -68,8 +66,8 @@ func TestReadmePrograms(t *testing.T) {
 				cmd := exec.CommandContext(t.Context(), tt.program, file)
 				cmd.Env = append(os.Environ(), "NO_PROXY=127.0.0.1", "no_proxy=127.0.0.1")
 				out, err := cmd.CombinedOutput()
-				if got := strings.ReplaceAll(string(out), "\r\n", "\n"); err != nil || got != want {
-					t.Errorf("%v, it printed\n%s\nwant\n%s", err, got, want)
+				if got := strings.ReplaceAll(string(out), "\r\n", "\n"); err != nil || got != tt.want {
+					t.Errorf("%v, it printed\n%s\nwant\n%s", err, got, tt.want)
 				}
 			}
 		})
