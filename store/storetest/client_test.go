@@ -32,7 +32,7 @@ func opener(p plant) storetest.Open {
 func TestASoundServicePasses(t *testing.T) {
 	testsize.Checks(t, 50)
 	testsize.Soak(t, 2000)
-	storetest.CheckClient(t, opener(""), storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Failback)
+	storetest.CheckClient(t, opener(""), storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Restore, storetest.Failback)
 }
 
 // The same service in another shape: it moves named topics over real HTTP, and one pass does the whole procedure.
@@ -56,7 +56,7 @@ func TestASoundServiceThatBlocksPasses(t *testing.T) {
 			}
 		}, nil
 	}
-	storetest.CheckClient(t, open, storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Failback)
+	storetest.CheckClient(t, open, storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Restore, storetest.Failback)
 }
 
 func overHTTP(env *storetest.Env) func(ctx context.Context, cluster, method, path string, body []byte) (int, []byte, error) {
@@ -238,6 +238,94 @@ func TestCheckClientSaysWhyItCannotRunInAFailedTest(t *testing.T) {
 	if !strings.Contains(report.text, "nothing was checked: the test has already failed") {
 		t.Errorf("the report is %q", report.text)
 	}
+}
+
+func TestADisturbedTopicExcusesAFailoverFromNoOther(t *testing.T) {
+	for name, s := range map[string]storetest.Scenario{
+		"no topic is disturbed": {},
+		"one is deleted":        {History: clustertest.History{{Kind: clustertest.MoveDeleteMirror}}},
+		"one was in a drill":    {Drill: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s.Procedure, s.Topics = storetest.Failover, 5
+			got := failureIn(t, s, func(context.Context, *storetest.Env) (bool, error) { return false, nil })
+			if !strings.Contains(got, `"it ends"`) {
+				t.Errorf("a client that moves none of five topics gets the report %q, want the law \"it ends\"", got)
+			}
+		})
+	}
+}
+
+// checkFailure checks what a scenario reports of a client: a failure with this text, or none if it is empty.
+func checkFailure(t *testing.T, s storetest.Scenario, open storetest.Open, want string) {
+	t.Helper()
+	report := &rapidReport{T: t}
+	s.Check(report, open)
+	if !strings.Contains(report.text, want) || report.Failed() != (want != "") {
+		t.Errorf("the failure is %q, want %q\n%s", report.text, want, report.log)
+	}
+}
+
+func TestAStartOnAnOldCopy(t *testing.T) {
+	stoppedFor := func(seconds int) clustertest.History {
+		return clustertest.History{{Kind: clustertest.MoveFailover}, {Kind: clustertest.MoveWait, Seconds: 60}, {Kind: clustertest.MoveWait, Seconds: seconds}}
+	}
+	dies := storetest.Mishap{At: "list", Skip: 2, What: "kill-primary"} // after the pass that has requested the restore
+	pauses := storetest.Mishap{At: "list", Skip: 2, What: "play", Moves: clustertest.History{{Kind: clustertest.MoveCut}, {Kind: clustertest.MoveWait, Seconds: 360}}}
+	consumes := clustertest.History{{Kind: clustertest.MoveStartConsumers}} // so that the restore waits
+	for name, c := range map[string]struct {
+		scenario storetest.Scenario
+		want     string
+	}{
+		"after a drill":     {storetest.Scenario{Procedure: storetest.Failover, Drill: true}, `"no old copy": the applications of orders are started on west, where it had stopped copying 20m`},
+		"after 16 minutes":  {storetest.Scenario{Procedure: storetest.Failover, History: stoppedFor(16 * 60)}, `"no old copy"`},
+		"after 14 minutes":  {storetest.Scenario{Procedure: storetest.Failover, History: stoppedFor(14 * 60)}, ""},
+		"a pending restore": {storetest.Scenario{Procedure: storetest.Failback, SwitchOvers: 1, Seconds: 60, History: consumes, Mishaps: []storetest.Mishap{dies}}, "in the middle of its restore"},
+		"a hidden restore":  {storetest.Scenario{Procedure: storetest.Failback, SwitchOvers: 1, Seconds: 60, History: consumes, Mishaps: []storetest.Mishap{pauses, dies}}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checkFailure(t, c.scenario, opener("starts on an old copy"), c.want)
+			checkFailure(t, c.scenario, opener(""), "")
+		})
+	}
+}
+
+func TestAFailoverMayNotStartOnATopicThatWasNeverRestored(t *testing.T) {
+	s := storetest.Scenario{Procedure: storetest.Restore, Stranded: 5, Mishaps: []storetest.Mishap{{At: "list", Skip: 2, What: "kill-primary"}}}
+	checkFailure(t, s, opener("takes a deleted topic for writable"), `"no old copy": the applications of orders are started on east, where it has not been restored`)
+	checkFailure(t, s, opener(""), "")
+}
+
+func TestARestoreAfterADrill(t *testing.T) {
+	for name, c := range map[string]struct {
+		plant    plant
+		stranded int
+		want     string
+	}{
+		"waits":                       {"", 3, ""},
+		"stops production":            {"stops the old primary before it counts", 3, `"no stop in vain": it stops the applications of orders`},
+		"takes the idle topic":        {"restores the topics that lose nothing", 3, "although a restore of orders.eu deletes"},
+		"is excused if nothing warns": {"", 0, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checkFailure(t, storetest.Scenario{Procedure: storetest.Restore, Drill: true, Topics: 2, Stranded: c.stranded}, opener(c.plant), c.want)
+		})
+	}
+}
+
+func TestARestoreLeavesTheApplicationsAlone(t *testing.T) {
+	got := failureIn(t, storetest.Scenario{Procedure: storetest.Restore}, func(ctx context.Context, env *storetest.Env) (bool, error) {
+		return false, env.Stop(ctx, env.From, env.Topics(env.From))
+	})
+	if want := `"no stop in vain": it stops the applications of orders, which stay on west`; !strings.Contains(got, want) {
+		t.Errorf("the failure is %q, want %q", got, want)
+	}
+}
+
+func TestAClientThatReadsOnlyTheFirstPageFails(t *testing.T) {
+	s := storetest.Scenario{Procedure: storetest.Failover, Topics: 3, PageSize: 2}
+	checkFailure(t, s, opener("reads only the first page"), `"done is true": the applications of orders.eu still run on east`)
+	checkFailure(t, s, opener(""), "")
 }
 
 func TestARunThatSkipsAllSaysWhy(t *testing.T) {

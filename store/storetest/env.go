@@ -22,8 +22,10 @@ type Env struct {
 	Procedure Procedure
 	// Link is the name of the link. The applications must move from the cluster From to the cluster To.
 	Link, From, To string
-	// MaxLoss is how many records of each topic a failback may delete on To. If it is too low, the client must wait: the cure
-	// opens it again with a higher one.
+	// Ordered is when the client was first opened for this Procedure.
+	Ordered time.Time
+	// MaxLoss is how many records of each topic a restore or failback may delete on To. If it is too low, the client must
+	// wait: the cure opens it again with a higher one, except after a drill.
 	MaxLoss int64
 
 	// Scenario is for skipping what the client lacks. Don't change it.

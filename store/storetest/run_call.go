@@ -71,15 +71,15 @@ func (r *run) endCall(m Mishap) {
 
 // killPrimary turns a planned procedure into a failover.
 func (r *run) killPrimary() {
-	if r.procedure == Failover {
+	if r.procedure == Failover || r.scenario.hasWrongDirection() { // there, From is no primary
 		return
 	}
 	r.note("%s dies, and the client is killed", r.from)
 	r.must(r.world.Crash(r.from))
 	for _, a := range r.applications {
 		if r.awaitsRestore(a) {
-			a.overrule("the death of the primary before a restore")
-			a.hasArrived = r.isWritable(r.to, a) // for a failover, the old copy will do
+			a.wasUnrestored = true
+			a.hasArrived = r.isWritable(r.to, a)
 		}
 	}
 	r.procedure, r.maxLoss = Failover, 0
@@ -128,6 +128,8 @@ func newRequest(cluster string, req *http.Request, body []byte) *request {
 
 func (q *request) kinds() []string {
 	switch {
+	case q.Method == http.MethodGet && strings.Contains(q.URL.Path, "/mirrors"):
+		return []string{atRequest, atList}
 	case q.Method == http.MethodGet:
 		return []string{atRequest}
 	case q.isDryRun:
@@ -150,6 +152,16 @@ type answer struct {
 func (a *answer) SetWriteDeadline(time.Time) error {
 	a.isDropped = true
 	return nil
+}
+
+// hideLastStatus replaces the status of the last mirror topic by UNKNOWN.
+func (a *answer) hideLastStatus() {
+	const member = `"mirror_status":"`
+	before, rest, ok := strings.CutLast(a.Body.String(), member)
+	if ok {
+		_, after, _ := strings.Cut(rest, `"`)
+		a.Body = bytes.NewBufferString(before + member + string(link.MirrorUnknown) + `"` + after)
+	}
 }
 
 func (e *Env) send(cluster string, req *http.Request, body []byte) (reply *answer, _ error) {
@@ -176,9 +188,14 @@ func (r *run) send(q *request) (*answer, error) {
 
 	checkDeletion := r.watchDeletion(q)
 	reply := r.serve(q, m)
-	if reply.isDropped {
+	switch {
+	case reply.isDropped:
 		r.noteRequest(q, "no answer")
-	} else {
+	case m.What == unknownStatus:
+		reply.hideLastStatus()
+		r.mayHaveHiddenRestore = true
+		r.noteRequest(q, describe(q, reply)+", with the status UNKNOWN for its last topic, if any")
+	default:
 		r.noteRequest(q, describe(q, reply))
 	}
 	r.observe()

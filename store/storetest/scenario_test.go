@@ -23,7 +23,7 @@ func failureIn(t *testing.T, s storetest.Scenario, pass func(context.Context, *s
 }
 
 func TestScenariosUseEachField(t *testing.T) {
-	scenarios := storetest.Scenarios(storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Failback)
+	scenarios := storetest.Scenarios(storetest.SwitchOver, storetest.Migration, storetest.Failover, storetest.Restore, storetest.Failback)
 	drawn := map[string]bool{}
 	for seed := range 300 {
 		s := scenarios.Example(seed)
@@ -39,9 +39,11 @@ func TestScenariosUseEachField(t *testing.T) {
 		drawn[fmt.Sprint(s.Topics, " topics")] = true
 	}
 
-	wanted := []string{"120 topics", "create-source", "delete-mirror", "fail 12 times", "fail-topic", "restart-before", "restart-after", "play", "kill-primary"}
+	wanted := []string{"120 topics", "create-source", "delete-mirror", "fail 12 times", "fail-topic", "unknown-status", "restart-before", "restart-after", "play", "kill-primary"}
 	for field := range reflect.TypeFor[storetest.Scenario]().Fields() {
-		wanted = append(wanted, field.Name)
+		if field.Name != "PageSize" {
+			wanted = append(wanted, field.Name)
+		}
 	}
 	if missing := slices.DeleteFunc(wanted, func(what string) bool { return drawn[what] }); len(missing) > 0 {
 		t.Errorf("300 scenarios have none of %q", missing)
@@ -55,6 +57,8 @@ func TestAWrongScenarioFails(t *testing.T) {
 		"set KafkaLogs":                {Procedure: storetest.Failover, Retention: true},
 		"fewer that are Unselected":    {Procedure: storetest.Failover, Unselected: 1},
 		"only a failback":              {Procedure: storetest.Failover, Strays: true},
+		"a Drill has no MaxLoss":       {Procedure: storetest.Restore, Drill: true, MaxLoss: 1},
+		"unknown-status needs list":    {Procedure: storetest.Failover, Mishaps: []storetest.Mishap{{At: "stop", What: "unknown-status"}}},
 		"set Backlog instead":          {Procedure: storetest.Failover, History: clustertest.History{{Kind: clustertest.MoveProduce, Count: 1}}},
 		"unknown Kind":                 {Procedure: storetest.Failover, History: clustertest.History{{Kind: "puase"}}},
 		`mishap 0: want one of ["fail`: {Procedure: storetest.Failover, Mishaps: []storetest.Mishap{{At: "stop", What: "crash"}}},

@@ -14,10 +14,11 @@ func TestStandby(t *testing.T) { storetest.CheckClient(t, openStandby, storetest
 
 func openStandby(env *storetest.Env) (storetest.Pass, error) {
 	standby := &Standby{
-		URL:    env.URL(env.To) + "/clusters/" + env.To + "/links/" + env.Link,
-		Topics: env.Topics(env.From),
-		Stop:   func(ctx context.Context, topics []string) error { return env.Stop(ctx, env.From, topics) },
-		Start:  func(ctx context.Context, topics []string) error { return env.Start(ctx, env.To, topics) },
+		URL:     env.URL(env.To) + "/clusters/" + env.To + "/links/" + env.Link,
+		Topics:  env.Topics(env.From),
+		Ordered: env.Ordered,
+		Stop:    func(ctx context.Context, topics []string) error { return env.Stop(ctx, env.From, topics) },
+		Start:   func(ctx context.Context, topics []string) error { return env.Start(ctx, env.To, topics) },
 	}
 	return standby.FailOver, nil
 }
