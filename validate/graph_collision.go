@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
@@ -20,12 +21,19 @@ type mirrored struct {
 	*flow
 	set   *region
 	byKey map[string][]item
+	// keyLengths has the lengths of the keys in byKey, each once, in ascending order.
+	keyLengths []int
+	// examples has a topic for each item of the set, unless all topics of that item are excluded.
+	examples []exampleTopic
 }
+
+// exampleTopic is a topic's name on the source, its name on the destination, and the collision key of the latter.
+type exampleTopic struct{ source, name, key string }
 
 // collisions finds mirror topics of two links that one cluster can't both have. It reports the first one of each link,
 // and the first that is an error.
 func (g *graphCheck) collisions() {
-	sets, prefixKeys := make([][]mirrored, len(g.flows)), make([]string, len(g.flows))
+	sets, prefixKeys := make([][]*mirrored, len(g.flows)), make([]string, len(g.flows))
 	for i := range g.flows {
 		f := &g.flows[i]
 		prefixKeys[i] = kafkaname.CollisionKey(f.Prefix)
@@ -47,24 +55,44 @@ func (g *graphCheck) collisions() {
 	}
 }
 
-func mirroredBy(f *flow) (sets []mirrored) {
-	for _, set := range f.sets() {
-		m := mirrored{f, set, map[string][]item{}}
+func mirroredBy(f *flow) (sets []*mirrored) {
+	for _, set := range f.sets {
+		m := &mirrored{flow: f, set: set, byKey: map[string][]item{}}
 		for _, x := range set.in {
 			if strings.ContainsAny(f.Prefix+x.text, "._") { // only these can be spelled in another way
 				key := kafkaname.CollisionKey(f.Prefix + x.text)
 				m.byKey[key] = append(m.byKey[key], x)
+				m.keyLengths = append(m.keyLengths, len(key))
 			}
 		}
-		if len(m.byKey) > 0 {
-			sets = append(sets, m)
+		if len(m.byKey) == 0 {
+			continue
 		}
+
+		slices.Sort(m.keyLengths)
+		m.keyLengths = slices.Compact(m.keyLengths)
+		m.examples = examplesOf(set, f.Prefix)
+		sets = append(sets, m)
 	}
 	return sets
 }
 
+func examplesOf(set *region, prefix string) (examples []exampleTopic) {
+	for _, x := range set.in {
+		source, found := x.text, set.holds(x.text)
+		if x.begins {
+			source, found = set.free(x.text)
+		}
+		if found {
+			name := prefix + source
+			examples = append(examples, exampleTopic{source, name, kafkaname.CollisionKey(name)})
+		}
+	}
+	return examples
+}
+
 // collide reports a collision of two links at the later one.
-func (g *graphCheck) collide(earlier, later []mirrored) {
+func (g *graphCheck) collide(earlier, later []*mirrored) {
 	for _, a := range earlier {
 		for _, b := range later {
 			bothAsked := a.set == a.asked && b.set == b.asked
@@ -92,26 +120,21 @@ func (g *graphCheck) collide(earlier, later []mirrored) {
 }
 
 // collision returns two source topics whose mirror topics collide. It looks for an item of short that covers one of long.
-func (g *graphCheck) collision(short, long mirrored) (ofShort, ofLong string, found bool) {
-	for _, y := range long.set.in {
-		ofLong, found = y.text, long.set.holds(y.text)
-		if y.begins {
-			ofLong, found = long.set.free(y.text)
-		}
-		if !found {
-			continue
-		}
-
-		name := long.Prefix + ofLong
-		key := kafkaname.CollisionKey(name)
-		for n := len(short.Prefix); n <= len(key); n++ {
-			for _, x := range short.byKey[key[:n]] {
-				ofShort = x.text + name[n:]
+func (g *graphCheck) collision(short, long *mirrored) (ofShort, ofLong string, found bool) {
+	for _, y := range long.examples {
+		for _, n := range short.keyLengths {
+			if n > len(y.key) {
+				break
+			}
+			for _, x := range short.byKey[y.key[:n]] {
 				if !g.spends(1) {
 					return "", "", false
 				}
-				if (x.begins || n == len(key)) && ofShort != "" && short.Prefix+ofShort != name && short.set.holds(ofShort) {
-					return ofShort, ofLong, true
+				ofShort = x.text + y.name[n:]
+				covers := x.begins || n == len(y.key)
+				isOtherName := ofShort != "" && short.Prefix+ofShort != y.name
+				if covers && isOtherName && short.set.holds(ofShort) {
+					return ofShort, y.source, true
 				}
 			}
 		}

@@ -45,6 +45,8 @@ type flow struct {
 	// auto has the topics that auto-create mirrors, asked those that are mirrored on
 	// request. Each may be nil.
 	auto, asked *region
+	// sets has those of the two that exist, asked first.
+	sets []*region
 	// clashes means that an error says that an earlier link has one of its mirror topics, and mayClash that a warning
 	// or an info says so. After the latter only an error is looked for, which must not depend on the order of the links.
 	clashes, mayClash bool
@@ -61,10 +63,6 @@ func (f *flow) noteClash(isError bool) {
 
 // needsComparing reports whether another link can still add a problem about the names of its mirror topics.
 func (f *flow) needsComparing() bool { return !f.clashes && (!f.mayClash || f.asked != nil) }
-
-func (f *flow) sets() []*region {
-	return slices.DeleteFunc([]*region{f.asked, f.auto}, func(r *region) bool { return r == nil })
-}
 
 // graphCheck is one run over a graph.
 type graphCheck struct {
@@ -113,6 +111,7 @@ func (g *graphCheck) load(links []GraphLink) {
 			}
 			f.asked = &newFilterSet(list, false).region
 		}
+		f.sets = slices.DeleteFunc([]*region{f.asked, f.auto}, func(r *region) bool { return r == nil })
 		g.flows = append(g.flows, f)
 		if l.To != "" {
 			g.hosted[l.To] = append(g.hosted[l.To], i)

@@ -87,6 +87,9 @@ func (c cover) trimPrefix(prefix string) (rest cover) {
 	if rule := c.all(item{text: prefix, begins: true}); rule >= 0 {
 		return cover{{begins: true, rule: rule}}
 	}
+	if prefix == "" {
+		return c[c.first("\x00"):] // all but the empty name
+	}
 	for _, x := range c[c.first(prefix):] {
 		if !strings.HasPrefix(x.text, prefix) {
 			break
@@ -139,7 +142,11 @@ func (r *region) holds(name string) bool {
 
 // and returns the names that are in both regions.
 func (r *region) and(s *region) region {
-	return region{r.in.and(s.in), r.out.or(s.out), universe{r.groups && s.groups, max(r.used, s.used)}}
+	both := region{in: r.in.and(s.in), universe: universe{r.groups && s.groups, max(r.used, s.used)}}
+	if len(both.in) > 0 { // an empty region needs no exceptions
+		both.out = r.out.or(s.out)
+	}
+	return both
 }
 
 // trimPrefix returns the names that are in r if prefix is put before them.
