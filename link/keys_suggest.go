@@ -110,9 +110,9 @@ func cutShort(name string) (string, bool) {
 }
 
 // foldName removes the differences that people don't notice.
-func foldName(name string) string {
-	return strings.NewReplacer("_", ".", "-", ".").Replace(strings.ToLower(name))
-}
+func foldName(name string) string { return marksToDots.Replace(strings.ToLower(name)) }
+
+var marksToDots = strings.NewReplacer("_", ".", "-", ".")
 
 // apart puts dots between words that are joined with capitals and have no other signs
 // between them. A short name stays as it is, because it may be anything.

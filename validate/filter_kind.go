@@ -1,7 +1,6 @@
 package validate
 
 import (
-	"encoding/json/jsontext"
 	"slices"
 	"strings"
 
@@ -88,42 +87,6 @@ type filterRule struct {
 	// HasTopicTypes means that the entry lists kinds of mirror topics, and Remote that it applies only to those of the
 	// other half.
 	HasTopicTypes, Remote bool
-}
-
-// node is a JSON value, with its name if it is a member of an object.
-type node struct {
-	name string
-	kind jsontext.Kind
-	// text is the text of a string, inner the content of an object or an array.
-	text  string
-	inner []node
-}
-
-func readNode(d *jsontext.Decoder) (n node, err error) {
-	token, err := d.ReadToken()
-	if err != nil {
-		return n, err
-	}
-	n.kind, n.text = token.Kind(), token.String()
-	if n.kind != '{' && n.kind != '[' {
-		return n, nil
-	}
-	for d.PeekKind() != n.kind+2 { // the closing bracket
-		var name, inner node
-		if n.kind == '{' {
-			name, err = readNode(d)
-		}
-		if err == nil {
-			inner, err = readNode(d)
-		}
-		if err != nil {
-			return n, err
-		}
-		inner.name = name.text
-		n.inner = append(n.inner, inner)
-	}
-	_, err = d.ReadToken()
-	return n, err
 }
 
 // indexOfField returns the index of the field with a name, or -1.

@@ -130,9 +130,12 @@ func numberHint(k *link.Key, v string) string {
 // thousands matches a number with commas between groups of three digits. Other commas may be decimal ones.
 var thousands = regexp.MustCompile(`^[-+]?\d{1,3}(,\d{3})+(\D|$)`)
 
+// withoutSeparators removes what people put between the digits of a number, except commas.
+var withoutSeparators = strings.NewReplacer("_", "", " ", "", "'", "", "\u00a0", "")
+
 // meantNumber reads a whole number with separators, a unit or an exponent.
 func meantNumber(key, v string) (n float64, hadUnit, ok bool) {
-	plain := strings.NewReplacer("_", "", " ", "", "'", "", "\u00a0", "").Replace(strings.ToLower(strings.Trim(v, `"',`)))
+	plain := withoutSeparators.Replace(strings.ToLower(strings.Trim(v, `"',`)))
 	if thousands.MatchString(plain) {
 		plain = strings.ReplaceAll(plain, ",", "")
 	}
