@@ -133,3 +133,25 @@ func TestSelfIsEscaped(t *testing.T) {
 		t.Errorf("self is %s", d.Metadata.Self)
 	}
 }
+
+func TestGettingALinkAllocatesNothingForEachTopic(t *testing.T) {
+	const topics = 1000
+	c, _ := standalone(t, store.Options{}, agreeable())
+	if _, err := c.CreateLink(t.Context(), "L", fromB(), nil); err != nil {
+		t.Fatal(err)
+	}
+	for i := range topics {
+		if _, err := c.CreateMirror(t.Context(), "L", &link.CreateMirrorRequest{SourceTopicName: fmt.Sprint("topic-", i)}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	var body []byte
+	allocations := testing.AllocsPerRun(3, func() { body = c.Do(t.Context(), store.Call{Operation: link.OpGetLink, Link: "L"}).Body })
+	if n := strings.Count(string(body), `"topic-`); n != topics {
+		t.Errorf("the link names %d topics, want %d", n, topics)
+	}
+	if allocations > topics/5 {
+		t.Errorf("getting a link with %d topics makes %.0f allocations", topics, allocations)
+	}
+}
