@@ -63,6 +63,29 @@ func TestHistoryLimit(t *testing.T) {
 	}
 }
 
+func TestTheDefaultHistoryGrowsWithTheRecords(t *testing.T) {
+	for name, tc := range map[string]struct{ records, kept int }{
+		"few records":  {records: 1, kept: 16384},
+		"many records": {records: 20000, kept: 20000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const changes = 25000
+			s := memstore.New(nil)
+			for i := range changes {
+				put(t, s, fmt.Sprint(i%tc.records), "")
+			}
+
+			lastDropped := kv.Revision(changes - tc.kept)
+			if c, err := first(t, s, lastDropped); err != nil || c.Revision != lastDropped+1 {
+				t.Errorf("a watch of the last %d changes begins with revision %d and error %v", tc.kept, c.Revision, err)
+			}
+			if _, err := first(t, s, lastDropped-1); !errors.Is(err, kv.ErrCompacted) {
+				t.Errorf("a watch of one more change returns %v, want ErrCompacted", err)
+			}
+		})
+	}
+}
+
 // first returns the first change that a watch yields.
 func first(t *testing.T, s *memstore.Store, from kv.Revision) (c kv.Change, err error) {
 	for c, err = range s.Watch(t.Context(), "", from) {
