@@ -27,13 +27,12 @@ var testedExamples = []string{"readme", "server", "controlplane"}
 // releasedSteps returns the steps that hold the promise to programs.
 func (g *gate) releasedSteps() []step {
 	return []step{
-		{"released/names", "the changelog has a step for each removed name that a user page of " + lastRelease + " shows", g.checkRemovedNames},
-		{"released/programs", "the examples and nested modules of " + lastRelease + " work with today's root module", g.checkReleasedPrograms},
+		{"released/names", "the changelog has a step for each exported name of " + lastRelease + " that is gone", g.checkRemovedNames},
+		{"released/programs", "the examples of " + lastRelease + " work with today's modules", g.checkReleasedPrograms},
 	}
 }
 
-// checkReleasedPrograms does what a user of the last release does who upgrades only the root module, and follows the
-// changelog.
+// checkReleasedPrograms does what a user of the last release does who upgrades all modules, and follows the changelog.
 func (g *gate) checkReleasedPrograms(ctx context.Context) result {
 	dir, err := os.MkdirTemp("", "clusterlink-released-")
 	if err != nil {
@@ -41,87 +40,63 @@ func (g *gate) checkReleasedPrograms(ctx context.Context) result {
 	}
 	defer os.RemoveAll(dir)
 
-	modules, err := g.copyWithReleasedModules(ctx, dir)
-	if err != nil {
+	if err := g.copyWithReleasedExamples(ctx, dir); err != nil {
 		return resultOf(err)
 	}
 	if err := g.applyUpgrade(ctx, dir); err != nil {
 		return resultOf(err)
 	}
 
-	var errs []error
-	for _, module := range modules {
-		// As in a user's build, -mod=mod adds what today's root module requires.
-		build := command{abs: filepath.Join(dir, module), args: []string{"go", "build", "-mod=mod", "./..."}}
-		if _, err := g.stdout(ctx, build); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", module, err))
-		}
+	// As in a user's build, -mod=mod adds what today's modules require.
+	examples := filepath.Join(dir, examplesModule)
+	_, err = g.stdout(ctx, command{abs: examples, args: []string{"go", "build", "-mod=mod", "./..."}})
+	if err == nil {
+		err = g.testReleasedExamples(ctx, examples)
 	}
-	if len(errs) == 0 {
-		errs = append(errs, g.testReleasedExamples(ctx, filepath.Join(dir, examplesModule)))
-	}
-
-	if err := errors.Join(errs...); err != nil {
+	if err != nil {
 		return fail("keep what the release shows; or add the step to the changelog and to "+upgradePatch, err.Error())
 	}
-	return pass(strings.Join(modules, " "))
+	return pass("")
 }
 
-// copyWithReleasedModules writes today's root module to dir, with the examples of the last release and those of its
-// nested modules that users can import. It returns the directories of these modules.
-func (g *gate) copyWithReleasedModules(ctx context.Context, dir string) (modules []string, err error) {
-	released, err := g.filesOf(ctx, lastRelease)
-	if err != nil {
-		return nil, err
-	}
-	modules = []string{examplesModule}
-	for name := range released {
-		if strings.HasSuffix(name, "/go.mod") && !hasElement(name, "internal") && !hasElement(name, "testdata") {
-			modules = append(modules, path.Dir(name))
-		}
-	}
-	slices.Sort(modules)
-
-	err = g.eachFile(ctx, func(name string, content []byte) error {
-		if isBelow(name, g.modules) || hasElement(name, "testdata") {
+// copyWithReleasedExamples writes today's modules to dir, but the examples of the last release.
+func (g *gate) copyWithReleasedExamples(ctx context.Context, dir string) error {
+	err := g.eachFile(ctx, func(name string, content []byte) error {
+		if isExample(name) || hasElement(name, "testdata") {
 			return nil
 		}
 		return writeFile(dir, name, content)
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	// With the sums of today's requirements, the builds need no checksum database.
-	var sums []byte
-	for _, module := range []string{"", examplesModule} {
-		content, err := os.ReadFile(g.path(path.Join(module, "go.sum")))
-		if err != nil {
-			return nil, err
-		}
-		sums = append(sums, content...)
+	sumFile := path.Join(examplesModule, "go.sum")
+	sums, err := os.ReadFile(g.path(sumFile))
+	if err != nil {
+		return err
 	}
+	released, err := g.filesOf(ctx, lastRelease)
+	if err != nil {
+		return err
+	}
+	released[sumFile] = slices.Concat(released[sumFile], sums)
 
 	for name, content := range released {
-		if !isBelow(name, modules) {
+		if !isExample(name) {
 			continue
 		}
-		if path.Base(name) == "go.sum" {
-			content = slices.Concat(content, sums)
-		}
 		if err := writeFile(dir, name, content); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return modules, nil
+	return nil
 }
 
-// isBelow reports whether a file is in one of the directories, at any depth.
-func isBelow(name string, dirs []string) bool {
-	return slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(name, dir+"/") })
-}
+func isExample(file string) bool { return strings.HasPrefix(file, examplesModule+"/") }
 
-// applyUpgrade patches the examples in dir. The other modules must build as they are.
+// applyUpgrade patches the examples in dir.
 func (g *gate) applyUpgrade(ctx context.Context, dir string) error {
 	_, err := g.stdout(ctx, command{
 		abs: dir,

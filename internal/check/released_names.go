@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -67,22 +65,18 @@ func (n apiName) words() (qualifier, own string) {
 
 func (n apiName) String() string { return strings.TrimRight(n.pkg+"."+n.name+"."+n.member, ".") }
 
-// removedWithoutStep returns the names that the release shows, today's code lacks, and the changelog does not name. One
+// removedWithoutStep returns the names that the release exports, today's code lacks, and the changelog does not name. One
 // step covers a removed package or type with all that it contained.
 func removedWithoutStep(released, today files) (missing []string) {
 	before, now := exportedNames(released), exportedNames(today)
-	pages := codeOfUserPages(released)
-	subjects := stepSubject.FindAllString(string(today[changelogFile]), -1)
+	subjects := stepSubject.FindAllString(newSteps(string(today[changelogFile])), -1)
 
 	for name := range before {
 		if now[name] || name.name != "" && !now[name.owner()] {
 			continue
 		}
-		if slices.ContainsFunc(subjects, func(subject string) bool { return namesInCode(subject, name) }) {
-			continue
-		}
-		if page := pageThatShows(pages, name); page != "" {
-			missing = append(missing, fmt.Sprintf("%s is gone, and %s showed it", name, page))
+		if !slices.ContainsFunc(subjects, func(subject string) bool { return namesInCode(subject, name) }) {
+			missing = append(missing, name.String()+" is gone")
 		}
 	}
 	slices.Sort(missing)
@@ -129,55 +123,15 @@ func exportedNames(tree files) map[apiName]bool {
 var (
 	// code matches a block or a span of code in Markdown.
 	code = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
-	// goLink matches a link to a Go file.
-	goLink = regexp.MustCompile(`\]\(([\w./-]+\.go)[)#]`)
 	// stepSubject matches the first cell of a row in the changelog. The second one has the names to use instead.
 	stepSubject = regexp.MustCompile(`(?m)^\|[^|\n]*`)
 )
 
-// isUserPage reports whether a file is a manual. The pages for contributors and about earlier commits are not.
-func isUserPage(name string) bool {
-	return path.Ext(name) == ".md" && !hasElement(name, "testdata") && !hasElement(name, "dev") &&
-		name != changelogFile && path.Base(name) != "UPGRADING.md"
-}
-
-// codeOfUserPages returns the code on each user page, with the Go examples that it links.
-func codeOfUserPages(tree files) map[string]string {
-	pages := map[string]string{}
-	for name, content := range tree {
-		if !isUserPage(name) {
-			continue
-		}
-		parts := code.FindAllString(string(content), -1)
-		for _, link := range goLink.FindAllStringSubmatch(string(content), -1) {
-			if file := path.Join(path.Dir(name), link[1]); strings.Contains(file, "example") {
-				parts = append(parts, string(tree[file]))
-			}
-		}
-		pages[name] = strings.Join(parts, "\n")
-	}
-	return pages
-}
-
-// pageThatShows returns the first page that may show a name, or "". It has no types, so it takes each use of a member's
-// identifier for that member.
-func pageThatShows(pages map[string]string, name apiName) string {
-	qualifier, own := name.words()
-	pattern := `\b` + qualifier + `\.` + own + `\b|` + "`" + own + "[`(.{]"
-	switch {
-	case name.name == "":
-		pattern = `\b` + own + `\b|\b` + path.Base(own) + `\.[A-Z]`
-	case name.member != "":
-		pattern += `|[\w)\]]\.` + own + `\b|[\s{]` + own + `[:(]`
-	}
-
-	shows := regexp.MustCompile(pattern)
-	for _, page := range slices.Sorted(maps.Keys(pages)) {
-		if shows.MatchString(pages[page]) {
-			return page
-		}
-	}
-	return ""
+// newSteps returns the first section of the changelog, which has the steps from the last release to this commit.
+func newSteps(changelog string) string {
+	_, sections, _ := strings.Cut(changelog, "\n## ")
+	first, _, _ := strings.Cut(sections, "\n## ")
+	return first
 }
 
 // namesInCode reports whether the code in a text has a name and its qualifier.

@@ -10,32 +10,26 @@ import (
 func TestRemovedNamesNeedAStep(t *testing.T) {
 	const (
 		list = "internal/check/apitest/testdata/fsm_work.txt"
-		api  = "func New() *Worker\nfunc Hidden()\nfunc Linked()\ntype Worker struct\nfield Worker.Limit int\n" +
+		api  = "func New() *Worker\ntype Worker struct\nfield Worker.Limit int\n" +
 			"method (*Worker) Request() error\ntype DB interface{ Get() error; Put() error }\n"
 	)
-	released := files{
-		list:                          []byte(api),
-		"README.md":                   []byte("Hidden is a word. Implement `Put`.\n```go\nw := work.New()\nw.Request()\n```\nSee [this](fsm/example_test.go)."),
-		"fsm/example_test.go":         []byte("work.Linked()\n_ = work.Worker{Limit: 1}"),
-		"internal/docs/dev/README.md": []byte("`work.Hidden`"),
-	}
+	released := files{list: []byte(api)}
 
 	for name, tc := range map[string]struct {
 		removed   []string
 		changelog string
 		want      []string
 	}{
-		"nothing":                    {},
-		"a function":                 {removed: []string{"func New() *Worker"}, want: []string{"fsm/work.New"}},
-		"a function with its step":   {removed: []string{"func New() *Worker"}, changelog: "| `work.New` | Call `Open`. |"},
-		"the step of a namesake":     {removed: []string{"func New() *Worker"}, changelog: "| `host.New` | |\n| `work.Open` | |", want: []string{"fsm/work.New"}},
-		"the advice of another step": {removed: []string{"func New() *Worker"}, changelog: "| `work.Open` | Call `New`. |", want: []string{"fsm/work.New"}},
-		"a name that is no code":     {removed: []string{"func New() *Worker"}, changelog: "| New work. | |", want: []string{"fsm/work.New"}},
-		"a name for contributors":    {removed: []string{"func Hidden()"}},
-		"a name in a linked example": {removed: []string{"func Linked()"}, want: []string{"fsm/work.Linked"}},
-		"a method":                   {removed: []string{"method (*Worker) Request() error"}, want: []string{"fsm/work.Worker.Request"}},
-		"a field":                    {removed: []string{"field Worker.Limit int"}, want: []string{"fsm/work.Worker.Limit"}},
-		"a method of an interface":   {removed: []string{"; Put() error"}, want: []string{"fsm/work.DB.Put"}},
+		"nothing":                      {},
+		"a function":                   {removed: []string{"func New() *Worker"}, want: []string{"fsm/work.New"}},
+		"a function with its step":     {removed: []string{"func New() *Worker"}, changelog: "| `work.New` | Call `Open`. |"},
+		"the step of a namesake":       {removed: []string{"func New() *Worker"}, changelog: "| `host.New` | |\n| `work.Open` | |", want: []string{"fsm/work.New"}},
+		"the advice of another step":   {removed: []string{"func New() *Worker"}, changelog: "| `work.Open` | Call `New`. |", want: []string{"fsm/work.New"}},
+		"a name that is no code":       {removed: []string{"func New() *Worker"}, changelog: "| New work. | |", want: []string{"fsm/work.New"}},
+		"a step of an earlier release": {removed: []string{"func New() *Worker"}, changelog: "\n## Earlier\n| `work.New` | |", want: []string{"fsm/work.New"}},
+		"a method":                     {removed: []string{"method (*Worker) Request() error"}, want: []string{"fsm/work.Worker.Request"}},
+		"a field":                      {removed: []string{"field Worker.Limit int"}, want: []string{"fsm/work.Worker.Limit"}},
+		"a method of an interface":     {removed: []string{"; Put() error"}, want: []string{"fsm/work.DB.Put"}},
 		"a type with its members": {
 			removed: []string{"type Worker struct", "field Worker.Limit int", "method (*Worker) Request() error"},
 			want:    []string{"fsm/work.Worker"},
@@ -48,7 +42,7 @@ func TestRemovedNamesNeedAStep(t *testing.T) {
 			for _, text := range tc.removed {
 				left = strings.Replace(left, text, "", 1)
 			}
-			today := files{changelogFile: []byte(tc.changelog)}
+			today := files{changelogFile: []byte("# Changelog\n\n## Latest\n\n### Steps\n" + tc.changelog)}
 			if left != "" {
 				today[list] = []byte(left)
 			}
