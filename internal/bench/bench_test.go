@@ -101,7 +101,7 @@ func TestBenchmarks(t *testing.T) {
 	defer func() { _ = flag.Set(benchtime, was) }()
 	for name, benchmark := range map[string]func(*testing.B){
 		"Accepted": BenchmarkAccepted, "Refused": BenchmarkRefused, "Instance": BenchmarkInstance,
-		"Body": BenchmarkBody, "CleanBody": BenchmarkCleanBody, "Pair": BenchmarkPair,
+		"Body": BenchmarkBody, "CleanBody": BenchmarkCleanBody, "RealBody": BenchmarkRealBody, "Pair": BenchmarkPair, "Graph": BenchmarkGraph,
 		"Links": BenchmarkLinks, "World": BenchmarkWorld, "Files": BenchmarkFiles, "Memstore": BenchmarkMemstore,
 		"Deletion": BenchmarkDeletion, "Boltstore": BenchmarkBoltstore, "Etcd": BenchmarkEtcd, "FailoverAll": BenchmarkFailoverAll,
 	} {

@@ -3,10 +3,13 @@ package bench
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -37,6 +40,29 @@ func bodies(tb testing.TB) []body {
 			tb.Fatal(err)
 		}
 		list[i] = body{filepath.Base(f), data}
+	}
+	return list
+}
+
+// corpusDir has definitions from public repositories, documentation and issues.
+var corpusDir = filepath.Join("..", "..", "validate", "validatetest", "corpus")
+
+// realBodies returns the requests of the corpus, without whitespace between their tokens.
+func realBodies(tb testing.TB) (list []body) {
+	tb.Helper()
+	files, err := filepath.Glob(filepath.Join(corpusDir, "*.json"))
+	if err != nil || len(files) == 0 {
+		tb.Fatalf("no cases in %s: %v", corpusDir, err)
+	}
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		must(tb, err)
+		var c struct {
+			Request jsontext.Value `json:"request"`
+		}
+		must(tb, jsonv2.Unmarshal(data, &c))
+		must(tb, c.Request.Compact())
+		list = append(list, body{filepath.Base(file), c.Request})
 	}
 	return list
 }
@@ -84,6 +110,11 @@ func decodeStrict(data []byte) error {
 	return nil
 }
 
+// decodeV2 is decodeStrict with encoding/json/v2.
+func decodeV2(data []byte) error {
+	return jsonv2.Unmarshal(data, new(strict), jsonv2.RejectUnknownMembers(true))
+}
+
 // shape is that of a body for kin-openapi.
 func shape() *openapi3.Schema {
 	text := func() *openapi3.Schema { return openapi3.NewStringSchema() }
@@ -112,6 +143,9 @@ func BenchmarkBody(b *testing.B) { benchmarkBodies(b, bodies(b)) }
 // BenchmarkCleanBody is the same of bodies in which there is nothing to remark.
 func BenchmarkCleanBody(b *testing.B) { benchmarkBodies(b, cleanBodies(b)) }
 
+// BenchmarkRealBody is the same of the requests of the corpus. About half of them have a problem.
+func BenchmarkRealBody(b *testing.B) { benchmarkBodies(b, realBodies(b)) }
+
 func benchmarkBodies(b *testing.B, bodies []body) {
 	each := func(name string, do func(data []byte) error) {
 		measure(b, name, func(i int) error { return do(bodies[i%len(bodies)].data) })
@@ -131,6 +165,10 @@ func benchmarkBodies(b *testing.B, bodies []body) {
 		}
 		return err
 	})
+	each("new-decoder+validate", func(data []byte) error {
+		validate.Create(link.DecodeCreateRequest(data), nil)
+		return nil
+	})
 	reqs := make([]*link.CreateRequest, len(bodies))
 	for i := range reqs {
 		reqs[i] = link.DecodeCreateRequest(bodies[i].data)
@@ -144,6 +182,7 @@ func benchmarkBodies(b *testing.B, bodies []body) {
 		return err
 	})
 	each("encoding-json-strict", decodeStrict)
+	each("json-v2", decodeV2)
 	schema := shape()
 	each("kin-openapi-shape", func(data []byte) error { return checkShape(schema, data) })
 }
@@ -166,23 +205,31 @@ func halves(tb testing.TB) (one, other *validate.Definition) {
 	return &validate.Definition{Request: link.DecodeCreateRequest(clean[0].data)}, &validate.Definition{Request: link.DecodeCreateRequest(clean[1].data)}
 }
 
-// TestBodies: everyone takes the five bodies for right in form.
+// TestBodies: everyone takes the five bodies and those of the corpus for right in form.
 func TestBodies(t *testing.T) {
 	schema := shape()
-	for _, b := range bodies(t) {
+	for _, b := range slices.Concat(bodies(t), realBodies(t)) {
 		if findings := link.DecodeCreateRequest(b.data).Findings(); len(findings) > 0 {
 			t.Errorf("%s: %v", b.name, findings)
 		}
 		if err := decodeStrict(b.data); err != nil {
 			t.Errorf("%s: encoding/json: %v", b.name, err)
 		}
+		if err := decodeV2(b.data); err != nil {
+			t.Errorf("%s: encoding/json/v2: %v", b.name, err)
+		}
 		if err := checkShape(schema, b.data); err != nil {
 			t.Errorf("%s: kin-openapi: %v", b.name, err)
 		}
 	}
 	bad := []byte(`{"configs":[{"value":"v"}]}`)
-	if checkShape(schema, bad) == nil || decodeStrict([]byte(`{"colour":1}`)) == nil || decodeStrict([]byte(`{}{}`)) == nil {
-		t.Error("a rival takes what it must not take")
+	if checkShape(schema, bad) == nil {
+		t.Errorf("kin-openapi accepts %s", bad)
+	}
+	for _, bad := range []string{`{"colour":1}`, `{}{}`} {
+		if decodeStrict([]byte(bad)) == nil || decodeV2([]byte(bad)) == nil {
+			t.Errorf("encoding/json or its v2 accepts %s", bad)
+		}
 	}
 }
 
