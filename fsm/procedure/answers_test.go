@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm/procedure"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -147,4 +148,40 @@ func TestARenamedTopicIsNotLeftBehindInSilence(t *testing.T) {
 	if _, err := procedure.Begin(t.Context(), r, specOf(procedure.Failover, east), r.w.Now()); codeOf(err) != "invalid" {
 		t.Errorf("got %v, want the code invalid", err)
 	}
+}
+
+func TestAMessageThatIsNotUnicodeBlocksNothing(t *testing.T) {
+	for name, text := range map[string]string{"a byte": "\xff", "a cut character": "\xe2\x82", "half a surrogate pair": `\ud83d`} {
+		t.Run(name+" in an answer", func(t *testing.T) {
+			r := newRig(t, 1)
+			r.w.Cut(east, west)
+			r.pass(10 * time.Minute)
+			r.replace("/links/dr", `"link_error_message":"`, `"link_error_message":"a`+text+`z `)
+			r.begin(specOf(procedure.Migration, east))
+			r.wantWait("link-down", true)
+			r.wantText("\ufffdz")
+			r.revise(procedure.Failover)
+			r.finish()
+		})
+		t.Run(name+" in a rejection", func(t *testing.T) {
+			r := newRig(t, 1)
+			r.begin(specOf(procedure.Failover, east))
+			r.edit = func(string, int, []byte) (int, []byte) { return 403, []byte(`{"message":"no right for ` + text + `"}`) }
+			r.wantWait("rejected", false)
+			r.wantText("status 403: no right for \ufffd")
+		})
+	}
+}
+
+// Confluent Cloud lists an idle partition with this offset and the lag 0, and may do so for ever.
+func TestAnIdlePartitionHoldsUpNothing(t *testing.T) {
+	r := newRig(t, 1)
+	r.replace("/mirrors", `"last_source_fetch_offset":\d+`, `"last_source_fetch_offset":-1`)
+	if !strings.Contains(string(r.list(west)), `offset":-1`) {
+		t.Fatal("the list has no idle partition")
+	}
+	r.do(procedure.SwitchOver, east)
+	r.outage(west)
+	r.do(procedure.Failback, east)
+	r.do(procedure.Migration, west)
 }

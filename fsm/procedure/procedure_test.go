@@ -25,6 +25,8 @@ func TestBeginRejectsAWrongSpec(t *testing.T) {
 		"both selections": {func(s *procedure.Spec) { s.Topics = []string{"t0"} }, nil, "invalid"},
 		"a negative lag":  {func(s *procedure.Spec) { s.MaxLag = -1 }, nil, "invalid"},
 		"no link":         {func(s *procedure.Spec) { s.Link = "" }, nil, "invalid"},
+		"an empty name":   {func(s *procedure.Spec) { s.AllTopics, s.Topics = false, []string{"t0", ""} }, nil, "invalid"},
+		"a name of bytes": {func(s *procedure.Spec) { s.AllTopics, s.Topics = false, []string{"t0", "\xff"} }, nil, "invalid"},
 		"one cluster":     {func(s *procedure.Spec) { s.From = west }, nil, "invalid"},
 		"another cluster": {func(s *procedure.Spec) { s.From = "north" }, nil, "invalid"},
 		"swapped":         {func(s *procedure.Spec) { s.From, s.To = s.To, s.From }, nil, "missing"},
@@ -224,6 +226,7 @@ func TestAFailbackKeepsTheOffsets(t *testing.T) {
 	r.outage(east)
 	r.begin(specOf(procedure.Failback, west))
 	r.wantWait("offsets", false)
+	r.wantText(`on east too, with "topicTypes":["LOCAL_MIRROR"]`)
 
 	withExclude := strings.Replace(allGroups, `]}]`, `]},{"name":"app-","patternType":"PREFIXED","filterType":"EXCLUDE"}]`, 1)
 	for _, tooFew := range []string{strings.Replace(allGroups, "*", "other", 1), strings.Replace(allGroups, "LOCAL_", "REMOTE_", 1), withExclude} {

@@ -28,6 +28,7 @@ func (s *step) read(ctx context.Context) error {
 	}
 
 	s.to, s.from = to, from
+	s.lastTo, s.lastFrom = s.procedure.to, s.procedure.from
 	s.procedure.to, s.procedure.from = to, from
 	return nil
 }
@@ -87,7 +88,7 @@ const maxExplained = 10
 // errors, it assumes the same of the others.
 func (s *step) explain(ctx context.Context) error {
 	due := slices.Concat(
-		s.where(func(it *item) bool { return it.explainedOn != "" && it.phase != running }),
+		s.where(func(it *item) bool { return it.explainedOn != "" && it.phase != running && !s.hasAdvanced(it) }),
 		s.where(func(it *item) bool { return it.explainedOn != "" && it.phase == running }),
 	)
 	asked := due[:min(len(due), maxExplained)]
@@ -114,6 +115,16 @@ func (s *step) explain(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// hasAdvanced reports whether a topic has got another status since the last step. Then nothing has hindered it, and a
+// request for its errors would only prolong the stop.
+func (s *step) hasAdvanced(it *item) bool {
+	last := s.lastTo.of(it.nameOnTo())
+	if !last.isListed() {
+		return false
+	}
+	return last.status != it.to.status || s.lastFrom.of(it.source).status != it.from.status
 }
 
 // stall notes why a topic does not advance.
