@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"log"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -35,9 +35,9 @@ func newSite(t *testing.T) (*site, *clustertest.T) {
 	w.CreateTopic("east", "orders", 1)
 	w.Mirror("west", "dr", "orders")
 
-	dir, url := t.TempDir(), "http://simulated"+resttest.Prefix
+	dir, api := t.TempDir(), endpoint{url: "http://simulated" + resttest.Prefix}
 	s := &site{
-		client: &http.Client{Transport: direct{resttest.Handler(w.World, nil)}}, urls: map[string]string{"east": url, "west": url},
+		client: &http.Client{Transport: direct{resttest.Handler(w.World, nil)}}, endpoints: map[string]endpoint{"east": api, "west": api},
 		apps: filepath.Join(dir, "apps.sh"), file: filepath.Join(dir, "procedure.json"),
 	}
 	if err := os.WriteFile(s.apps, []byte("#!/bin/sh\necho \"$*\" > \"$0.last\"\n"), 0o700); err != nil {
@@ -155,29 +155,58 @@ func TestAProcedureThatWasGivenUpIsNoSuccessAfterARestart(t *testing.T) {
 	})
 }
 
-// switchOver is the example of the README.
-func switchOver(ctx context.Context, env procedure.Env) error {
-	spec := procedure.Spec{Kind: procedure.SwitchOver, Link: "dr", From: "east", To: "west", AllTopics: true}
-	p, err := procedure.Begin(ctx, env, spec, time.Now()) // after a restart: procedure.Load(stored)
+func TestASecretWithASlashReachesTheServer(t *testing.T) {
+	t.Setenv("TO_URL", "http://simulated"+resttest.Prefix)
+	t.Setenv("TO_KEY", "KEY")
+	t.Setenv("TO_SECRET", "/cflt+a/b")
+	api, err := readEndpoint("TO")
 	if err != nil {
-		return err
+		t.Fatal(err)
 	}
-	for {
-		done, waits := p.Step(ctx, env, time.Now())
-		if done {
-			return nil // the applications run on west, and east mirrors it
-		}
-		log.Println(waits) // each says why, and whether it ends by itself
-		time.Sleep(time.Second)
+	echo := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		key, secret, _ := r.BasicAuth()
+		fmt.Fprint(w, r.URL, " ", key, " ", secret)
+	})
+	s := &site{client: &http.Client{Transport: direct{echo}}, endpoints: map[string]endpoint{"west": api}}
+	_, got, err := s.Send(t.Context(), "west", "GET", "/clusters", nil)
+	if want := "http://simulated/kafka/v3/clusters KEY /cflt+a/b"; string(got) != want {
+		t.Errorf("the server has got %q, %v; want %q", got, err, want)
 	}
 }
 
-func TestExampleOfTheREADME(t *testing.T) {
+func TestAnAddressWithCredentialsIsRejectedUnprinted(t *testing.T) {
+	t.Setenv("TO_URL", "https://key:/hunter2@simulated/kafka/v3")
+	if _, err := readEndpoint("TO"); err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("got %v, want an error without the secret", err)
+	}
+}
+
+func TestAForecastFailsIfTheProcedureWouldWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, w := newSite(t)
+		spec := procedure.Spec{Kind: procedure.SwitchOver, Link: "dr", From: "east", To: "west", AllTopics: true}
+		time.Sleep(time.Minute)
+		if err := s.forecast(t.Context(), spec); err != nil {
+			t.Fatalf("on a link that works, the forecast returns %v", err)
+		}
+		w.SetLinkConfig("east", "dr", "cluster.link.paused", "true")
+		if wait, _ := errors.AsType[procedure.Wait](s.forecast(t.Context(), spec)); wait.Code != procedure.CodeLinkDown {
+			t.Errorf("with a paused half, the forecast returns %v", wait)
+		}
+	})
+}
+
+func TestTheValueOfAnotherProcedureIsNotGivenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := newSite(t)
-		if err := switchOver(t.Context(), s); err != nil {
+		time.Sleep(time.Minute)
+		if err := s.runFor(t, 500*time.Millisecond, procedure.Migration, "east", "west", decisions{}); !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatal(err)
 		}
-		s.wantLastCall(t, "start west orders")
+		err := s.runFor(t, time.Minute, procedure.Migration, "west", "east", decisions{giveUp: true})
+		if err == nil || !strings.Contains(err.Error(), "has a migration of link dr from east to west") {
+			t.Errorf("got %v, want an error that names the stored procedure", err)
+		}
+		s.wantLastCall(t, "stop east orders")
 	})
 }
