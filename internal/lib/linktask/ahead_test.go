@@ -1,6 +1,7 @@
 package linktask
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -82,25 +83,119 @@ func TestWhatAFailoverCommitsForAStoredMark(t *testing.T) {
 }
 
 func TestAMarkEndsWhenItsGroupIsNoLongerAhead(t *testing.T) {
-	var h History
-	rules, now := prefixedRules(), time.Unix(1, 0)
-	marksAfterSync := func(here Destination) []Mark {
-		rules.Note(&h, []string{"g"}, true, now)
-		here.Doubts = rules.FindDoubts(&h, commitsOf("g", 3), here)
-		rules.Keep(&h, commitsOf("g", 3), here, link.MirrorActive, now)
-		marks, _, _ := h.Marks()
-		return marks
-	}
 	hidden := stoppedAt()
 	hidden.Hides = func(string) bool { return true }
 
-	marked := []Mark{{"g", map[int]int64{0: 3}}}
-	for i, step := range []struct {
-		here Destination
-		want []Mark
-	}{{stoppedAt(3), nil}, {hidden, nil}, {stoppedAt(8), marked}, {hidden, marked}, {stoppedAt(3), nil}} {
-		if got := marksAfterSync(step.here); !AreSameMarks(got, step.want) {
-			t.Errorf("after sync %d, the marks are %v, want %v", i, got, step.want)
+	s := syncer{Rules: prefixedRules()}
+	s.sync(hidden, 3)
+	s.wantMark(t)
+	s.sync(stoppedAt(8), 3)
+	s.sync(hidden, 3)
+	s.wantMark(t, 3)
+	s.sync(stoppedAt(3), 3)
+	s.wantMark(t)
+}
+
+// syncer plays the syncs of one topic, whose source has the group g.
+type syncer struct {
+	*Rules
+	History
+}
+
+func (s *syncer) sync(here Destination, source ...int64) Doubt {
+	now := time.Unix(1, 0)
+	s.Note(&s.History, []string{"g"}, true, now)
+	here.Doubts = s.FindDoubts(&s.History, commitsOf("g", source...), here)
+	s.Keep(&s.History, commitsOf("g", source...), here, link.MirrorActive, now)
+	return here.Doubts["east.g"]
+}
+
+func (s *syncer) wantMark(t *testing.T, offsets ...int64) {
+	t.Helper()
+	var want []Mark
+	if offsets != nil {
+		want = []Mark{{"g", maps.Collect(slices.All(offsets))}}
+	}
+	if got, _, _ := s.Marks(); !AreSameMarks(got, want) {
+		t.Errorf("the marks are %v, want %v", got, want)
+	}
+}
+
+func runningAt(offsets ...int64) Destination {
+	here := stoppedAt(offsets...)
+	here.Active = func(string) bool { return true }
+	return here
+}
+
+func TestTheMarkOfARunningGroupOnlyFalls(t *testing.T) {
+	for name, here := range map[string]func(...int64) Destination{"with members": runningAt, "without": stoppedAt} {
+		t.Run(name, func(t *testing.T) {
+			s := syncer{Rules: prefixedRules()}
+			s.sync(here(6, 6), 3, 3)
+			s.sync(here(7, 7), 3, 4)
+			s.wantMark(t, 3, 3)
+			s.sync(here(8, 8), 2, 5)
+			s.wantMark(t, 2, 5)
+			s.sync(here(9, 9), 4, 5)
+			s.wantMark(t, 2, 5)
+			s.sync(stoppedAt(9, 9), 4, 5)
+			s.wantMark(t, 4, 5)
+		})
+	}
+}
+
+func TestARewindOnTheSourceNeedsNoMark(t *testing.T) {
+	s := syncer{Rules: prefixedRules()}
+	s.sync(stoppedAt(8), 8)
+	s.sync(stoppedAt(8), 3)
+	s.wantMark(t)
+}
+
+func TestAnEndedMarkIsNotTakenFromTheStoreAgain(t *testing.T) {
+	s := syncer{Rules: prefixedRules()}
+	s.Note(&s.History, nil, true, time.Unix(1, 0))
+	s.NoteStored([]Mark{{"g", map[int]int64{0: 3}}})
+	s.wantMark(t)
+}
+
+func TestOnlyTheFirstOffsetsOfAFormerSourceAreOverwritten(t *testing.T) {
+	s := syncer{prefixedRules(), HistoryOfFormerSource()}
+	if doubt := s.sync(stoppedAt(9), 3); doubt != 0 {
+		t.Errorf("the first sync has the doubt %d", doubt)
+	}
+	for range 2 {
+		if doubt := s.sync(stoppedAt(8), 3); doubt != Ahead {
+			t.Errorf("after a drill, the doubt is %d", doubt)
 		}
+	}
+}
+
+func TestAFailoverPrefersWhatWasReadToTheMark(t *testing.T) {
+	s := syncer{Rules: prefixedRules()}
+	s.sync(runningAt(8), 3)
+	s.sync(runningAt(8), 5)
+	if got, want := s.AtFailover(&s.History, stoppedAt(8), time.Unix(1, 0)), commitsOf("east.g", 5); !slices.Equal(got, want) {
+		t.Errorf("the commits are %v, want %v", got, want)
+	}
+}
+
+func TestAMarkLowersAStoppedGroupOfItsOwnKind(t *testing.T) {
+	var h History
+	h.NoteStored([]Mark{{"g", map[int]int64{0: 3}}})
+	if got := prefixedRules().AtFailover(&h, runningAt(8), time.Unix(1, 0)); got != nil {
+		t.Errorf("a running group gets %v", got)
+	}
+
+	here := stoppedAt(8)
+	here.Commits[0].Kind = "share"
+	want := []Commit{{Group: "east.g", Offset: 3, Kind: "share"}}
+	if got := prefixedRules().AtFailover(&h, here, time.Unix(1, 0)); !slices.Equal(got, want) {
+		t.Errorf("the commits are %v, want %v", got, want)
+	}
+}
+
+func TestMarksOfDifferentGroupsDiffer(t *testing.T) {
+	if AreSameMarks([]Mark{{Group: "g"}}, []Mark{{Group: "h"}}) {
+		t.Error("they count as the same")
 	}
 }
