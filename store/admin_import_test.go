@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
@@ -264,6 +266,38 @@ func TestImportIsWhole(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Users have such bytes, so never change them.
+func TestTheTimeOfTheLastDeletionKeepsItsBytes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		wantReleased := func(b kv.Backend, want string) {
+			t.Helper()
+			rec, err := b.Get(t.Context(), "c/a/e")
+			wantErrorIs(t, err, nil)
+			wantValue(t, "the stored time", string(rec.Value), want)
+		}
+		createAndDelete := func(c *store.Cluster) {
+			_, err := c.CreateLink(t.Context(), "L", link.NewCreateRequest("bootstrap.servers", "b:9092"), &store.CreateLinkOptions{SkipRemote: true})
+			wantErrorIs(t, errors.Join(err, c.DeleteLink(t.Context(), "L", nil)), nil)
+		}
+
+		c, b := standalone(t, store.Options{})
+		before := export(t, c, nil)
+		createAndDelete(c)
+		wantReleased(b, "946684800000")
+		after := export(t, c, nil)
+		wantValue(t, "the export", after, strings.Replace(before, "\n}", ",\n\"released_ms\": 946684800000\n}", 1))
+
+		// An import replaces the time of the store's own deletions.
+		for doc, want := range map[string]string{before: "", after: "946684800000"} {
+			time.Sleep(time.Hour)
+			c, b := standalone(t, store.Options{})
+			createAndDelete(c)
+			wantErrorIs(t, c.Import(t.Context(), strings.NewReader(doc)), nil)
+			wantReleased(b, want)
+		}
+	})
 }
 
 // What is left of a deleted SOURCE half goes with the rest.

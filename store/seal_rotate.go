@@ -109,8 +109,7 @@ func (c *Cluster) resealLink(ctx context.Context, name, current string, open fun
 	return err == nil, err
 }
 
-// eventResealed is the event of a note that stands for no change. Its kind is noteReset, so a watch of a version that
-// does not know it starts again.
+// eventResealed is the event of a note that stands for no change, although its kind is noteReset.
 const eventResealed = "resealed"
 
 // clearLastNote replaces the note of the newest change if that has a former record of a mirror topic with secrets that are

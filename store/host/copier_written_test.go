@@ -3,8 +3,6 @@ package host_test
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"maps"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -185,43 +183,19 @@ func TestALogFromBeforeAReversalCatchesUp(t *testing.T) {
 	}
 }
 
-// fenceAsTheLastRelease returns what the Fence of 54e850a6 leaves of a saved state. It saves only a change, and only the
-// members that it knows.
-func (s *copying) fenceAsTheLastRelease(state []byte) []byte {
-	var members map[string]json.RawMessage
-	s.must(json.Unmarshal(state, &members))
-	if members["source_epochs"] == nil && members["stop_ends"] == nil {
-		return state
-	}
-
-	kept := []string{"version", "topic_id", "was_compacted", "has_skipped", "repaired", "own_epochs", "copying"}
-	maps.DeleteFunc(members, func(name string, _ json.RawMessage) bool { return !slices.Contains(kept, name) })
-	state, err := json.Marshal(members)
-	s.must(err)
-	return state
-}
-
 // The new source has removed the former one's last record, so no comparison could clear the mark.
 func TestAFormerSourceIsCopiedIntoAlthoughClientsHaveWrittenIt(t *testing.T) {
-	for name, byLastRelease := range map[string]bool{"fenced by this version": false, "fenced by the last release": true} {
-		bubbleRun(t, name, func(t *testing.T) {
-			east, west := newMirrored(t, nil)
-			state, err := east.log.State(t.Context(), "t")
-			east.must(err)
-			west.complete(link.ReverseAndPause)
-			east.stop()
-			if byLastRelease {
-				east.must(east.log.SaveState(t.Context(), "t", east.fenceAsTheLastRelease(state)))
-			}
-			east.start()
+	synctest.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.complete(link.ReverseAndPause)
+		east.restart()
 
-			west.trimAll(0)
-			west.produce("t", 0, "b")
-			east.complete(link.Resume)
-			east.awaitStatus("t", link.MirrorActive, 0)
-			east.wantValues("t", "b")
-		})
-	}
+		west.trimAll(0)
+		west.produce("t", 0, "b")
+		east.complete(link.Resume)
+		east.awaitStatus("t", link.MirrorActive, 0)
+		east.wantValues("t", "b")
+	})
 }
 
 func TestOnlyTheTruncationOfARestoreEndsTheProtectionOfAWrittenLog(t *testing.T) {
@@ -268,19 +242,24 @@ func TestACreationIsMarkedByTheNextWriteIfItsSaveFails(t *testing.T) {
 	})
 }
 
-// Users have such bytes, so never change them. The zero source epoch makes the Fence of 54e850a6 drop the member.
+// Users have such bytes, so never change them.
 func TestTheMemberWrittenKeepsItsBytes(t *testing.T) {
-	const state = `{"version":1,"topic_id":"east-1","written":true,"source_epochs":[{"epoch":0,"min_end":0}]}`
-	synctest.Test(t, func(t *testing.T) {
-		east, west := newMirrored(t, nil)
-		if saved, err := east.log.State(t.Context(), "t"); err != nil || string(saved) != state {
-			t.Errorf("a client's topic has the state %s, with the error %v", saved, err)
-		}
+	const written = `{"version":1,"topic_id":"east-1","written":true}`
+	for name, state := range map[string]string{
+		"alone":                    written,
+		"with a zero source epoch": `{"version":1,"topic_id":"east-1","written":true,"source_epochs":[{"epoch":0,"min_end":0}]}`,
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newMirrored(t, nil)
+			if saved, err := east.log.State(t.Context(), "t"); err != nil || string(saved) != written {
+				t.Errorf("a client's topic has the state %s, with the error %v", saved, err)
+			}
 
-		west.stop()
-		east.trimAll(0)
-		west.must(west.log.SaveState(t.Context(), "t", bytes.Replace([]byte(state), []byte("east"), []byte("west"), 1)))
-		west.start()
-		west.awaitStatus("t", link.MirrorFailed, time.Minute)
-	})
+			west.stop()
+			east.trimAll(0)
+			west.must(west.log.SaveState(t.Context(), "t", bytes.Replace([]byte(state), []byte("east"), []byte("west"), 1)))
+			west.start()
+			west.awaitStatus("t", link.MirrorFailed, time.Minute)
+		})
+	}
 }

@@ -2,7 +2,10 @@ package host_test
 
 import (
 	"context"
+	"math"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
 // leadBy lets the leader of partition 0 have records beyond the high watermark. For store.UnknownOffset, it does not tell.
@@ -145,4 +149,53 @@ func TestTimestampStartKeepsTransactionWhole(t *testing.T) {
 		west.alter(link.Promote)
 		west.wantLog(0, 1, 4, "a=1", "b=1", "c=1")
 	})
+}
+
+// promoteBesideOwnCleaner promotes a topic that has "k=old", on a data plane without a Copier. The source has deleted k. During
+// each of the next calls of Drain, k gets a new value beyond the described ends, and the cleaner removes the earlier ones.
+func promoteBesideOwnCleaner(t *testing.T, checksGaps bool, rewrites *atomic.Int64) (east, west *logServer) {
+	east, west = newLogServers(t, func(east, west *logServer) {
+		compactedFor(24*time.Hour)(east, west)
+		west.opts.ChecksGaps = checksGaps
+		west.Check = func(ctx context.Context, r *fakeplane.Round) error {
+			if r.Job.Duty.Kind == fsm.Drain && rewrites.Add(-1) >= 0 {
+				east.produce(0, "k=new")
+				east.with(east.log(0).Compact)
+				described := &r.Source.Partitions[0]
+				described.Records = slices.DeleteFunc(slices.Clone(described.Records), func(r fakeplane.Record) bool { return r.Key == "k" })
+			}
+			return west.check(ctx, r)
+		}
+	})
+	east.produce(0, "k=old")
+	west.createMirror()
+	west.alter(link.Pause)
+	east.produce(0, "k=")
+	west.alter(link.Promote)
+	return east, west
+}
+
+func TestAPromotionWithAnOwnPlaneKeepsNoDeletedKey(t *testing.T) {
+	for name, checksGaps := range map[string]bool{"with CheckGap": true, "without CheckGap": false} {
+		bubbleRun(t, name, func(t *testing.T) {
+			var rewrites atomic.Int64
+			rewrites.Store(1)
+			_, west := promoteBesideOwnCleaner(t, checksGaps, &rewrites)
+			west.wantShown(link.MirrorStopped, "")
+			west.wantLog(0, 0, 3, "k=old", "k=new")
+		})
+		bubbleRun(t, name+", beside a producer", func(t *testing.T) {
+			var rewrites atomic.Int64
+			rewrites.Store(math.MaxInt64)
+			_, west := promoteBesideOwnCleaner(t, checksGaps, &rewrites)
+			west.wantShown(link.MirrorPendingStopped, "a deleted key could stay; stop its producers")
+
+			rewrites.Store(0)
+			time.Sleep(time.Minute)
+			west.wantShown(link.MirrorStopped, "")
+			if records := west.Snapshot("t").Partitions[0].Records; records[len(records)-1].Value != "new" {
+				t.Errorf("the promoted topic has %+v", records)
+			}
+		})
+	}
 }

@@ -3,8 +3,10 @@ package host_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -143,6 +145,43 @@ func TestARestoreShowsAHoleBehindRecordsThatItKeeps(t *testing.T) {
 			if m := east.mirror("t"); m.Copy.LossKind() != c.loss || (east.health() == nil) != (c.loss == "") {
 				t.Errorf("the loss is %q, and the health %v", m.Copy.Loss, east.health())
 			}
+		})
+	}
+}
+
+// East keeps its records for ever, and only its half syncs retention.ms. So a reversal would give it west's retention.
+func TestAReversalNeedsEachRetentionThatItWouldReplace(t *testing.T) {
+	const onlyPolicy = "cleanup.policy"
+	forever := &store.Retention{Millis: -1, Bytes: -1}
+	for name, c := range map[string]struct {
+		east, west *store.Retention
+		westSyncs  string
+		isRejected bool
+	}{
+		"both tell":          {forever, forever, onlyPolicy, false},
+		"east does not tell": {nil, forever, onlyPolicy, true},
+		"west does not tell": {forever, nil, onlyPolicy, true},
+		"neither tells":      {nil, nil, onlyPolicy, true},
+		"neither tells, and both halves sync all": {nil, nil, "cleanup.policy,retention.ms,retention.bytes", false},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west := newMirrored(t, func(east, west *copying) {
+				east.log, west.log = retainingLog{east.log, c.east}, retainingLog{west.log, c.west}
+			})
+			west.alterLink("topic.config.sync.include", c.westSyncs)
+
+			_, err := west.host.Cluster().AlterMirror(asAdmin(t.Context()), "dr", "t", link.ReverseAndStart, nil)
+			if !c.isRejected {
+				west.must(err)
+				west.awaitStatus("t", link.MirrorStopped, time.Minute)
+				return
+			}
+			if !errors.Is(err, store.ErrInvalidRequest) || !strings.Contains(err.Error(), "set TopicInfo.Retention in both servers") {
+				t.Errorf("the reversal has the error %v", err)
+			}
+			east.produce("t", 0, "b")
+			west.complete(link.Failover)
+			west.produce("t", 0, "c")
 		})
 	}
 }

@@ -175,6 +175,63 @@ func TestNoErrorOfTheServerShowsAFormerSecret(t *testing.T) {
 	}
 }
 
+// An unknown config or option may be a secret, or a region that the address of a broker has too.
+func TestAnErrorLosesOnlyItsSecrets(t *testing.T) {
+	const (
+		noHost  = "lookup b-3.orders.kafka.us-east-1.example.com: no such host"
+		expired = "x509: the certificate of 10.0.0.7, which is b-3.example.com, has expired"
+		key     = "q8Zr1made7upLm0aXw3kT5vB"
+	)
+	login := func(option string) []string {
+		jaas := `com.example.LoginModule required username="dr" password="hunter2" ` + option + `;`
+		return []string{"security.protocol", "SASL_SSL", "sasl.mechanism", "PLAIN", "sasl.jaas.config", jaas}
+	}
+
+	for name, c := range map[string]struct {
+		configs    []string
+		text, want string
+	}{
+		"a region in an option": {login(`awsStsRegion="us-east-1"`), noHost, noHost},
+		"a region in a config":  {[]string{"myserver.region", "us-east-1"}, noHost, noHost},
+		"a number in an option": {login(`awsMaxRetries="3"`), expired, expired},
+		"a number in a config":  {[]string{"myserver.retries", "0"}, expired, expired},
+		"a password":            {login(`debug="0"`), "10.0.0.7 rejects hunter2", "10.0.0.7 rejects [redacted]"},
+		"a key in an option":    {login(`signature="` + key + `"`), "10.0.0.7 rejects x" + key, "10.0.0.7 rejects x[redacted]"},
+		"a key in a config":     {[]string{"myserver.hmac", key}, "10.0.0.7 rejects x" + key, "10.0.0.7 rejects x[redacted]"},
+	} {
+		for _, call := range []string{"Read", "Dial"} {
+			bubbleRun(t, name+", in "+call, func(t *testing.T) {
+				var fails atomic.Bool
+				var log lockedLog
+				fault := func(in string) error {
+					if in != call || !fails.Load() {
+						return nil
+					}
+					return errors.New(c.text)
+				}
+				east, west := newCopying(t, func(_, west *copying) {
+					west.logger = slog.New(slog.NewTextHandler(&log, nil))
+					west.onDial = func(_ context.Context, peer store.Peer) (store.Peer, error) { return peer, fault("Dial") }
+					failRead(func(err error) error { return err })(west, func() error { return fault("Read") })
+				}, c.configs...)
+				east.produce("t", 0, "a")
+				west.createMirrors("t")
+				settle()
+
+				fails.Store(true)
+				east.produce("t", 0, "b")
+				time.Sleep(3 * time.Minute)
+				var health, api strings.Builder
+				west.writeOutputs(&health, &api)
+				wantNoSecrets(t, &health, &api, &log, "hunter2", key)
+				if !strings.Contains(log.String(), c.want) {
+					t.Errorf("the log lacks %q: %s", c.want, &log)
+				}
+			})
+		}
+	}
+}
+
 // writeOutputs writes the status to health, and an export and the API's answers about the link and its topic to api.
 func (s *copying) writeOutputs(health, api *strings.Builder) {
 	ctx := asAdmin(context.Background())

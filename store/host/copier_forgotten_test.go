@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"iter"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,10 +17,11 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-func (s *copying) wantEmptyStoreAlarm() {
+func (s *copying) wantForgottenAlarm() {
 	s.t.Helper()
 	status := s.host.Monitor().Status()
 	if err := status.Err(); err == nil || !strings.Contains(err.Error(), "the store has never had a link") || status.Liveness() != nil {
@@ -58,7 +61,7 @@ func TestAnEmptyStoreOpensNoCopiedLog(t *testing.T) {
 					}
 				}
 				s.must(s.Expire(t.Context(), topic, fail))
-				s.wantEmptyStoreAlarm()
+				s.wantForgottenAlarm()
 				time.Sleep(2 * time.Minute)
 			}
 			s.produce("ordinary", 0, "a")
@@ -66,22 +69,6 @@ func TestAnEmptyStoreOpensNoCopiedLog(t *testing.T) {
 			s.restartWithStore(backup)
 			time.Sleep(time.Minute)
 			s.must(s.health())
-		})
-	}
-}
-
-func TestAnEmptyStoreIsAnAlarmWithoutAClient(t *testing.T) {
-	for _, isWrapped := range []bool{false, true} {
-		synctest.Test(t, func(t *testing.T) {
-			_, west := newMirrored(t, func(_, west *copying) { west.wrapsCopier = isWrapped })
-			west.restartWithStore(nil)
-			_, err := west.Topic(t.Context(), "t")
-			west.must(err)
-			time.Sleep(10 * time.Second)
-			west.wantEmptyStoreAlarm()
-
-			west.must(west.Delete(t.Context(), "t", west.edit("t", (*fakeplane.Topic).Delete)))
-			west.must(west.health())
 		})
 	}
 }
@@ -98,12 +85,10 @@ func (s *copying) answerCalls(method, topic string, result func(call int64) erro
 	return &calls
 }
 
-func TestAnEmptyStoreBesideAListingLogIsAnAlarmByItself(t *testing.T) {
+func TestAnEmptyStoreIsAnAlarmByItself(t *testing.T) {
 	for name, isWrapped := range map[string]bool{"an embedded Copier": false, "a wrapped Copier": true} {
 		bubbleRun(t, name, func(t *testing.T) {
-			east, west := newMirrored(t, func(east, west *copying) {
-				west.wrapsCopier = isWrapped
-			})
+			east, west := newMirrored(t, func(_, west *copying) { west.wrapsCopier = isWrapped })
 			east.produce("u", 0, "a")
 			west.createMirrors("u")
 			settle()
@@ -112,9 +97,9 @@ func TestAnEmptyStoreBesideAListingLogIsAnAlarmByItself(t *testing.T) {
 
 			west.restartWithStore(nil)
 			time.Sleep(2 * time.Second)
-			west.wantEmptyStoreAlarm()
+			west.wantForgottenAlarm()
 			west.must(west.Delete(t.Context(), "t", west.edit("t", (*fakeplane.Topic).Delete)))
-			west.wantEmptyStoreAlarm()
+			west.wantForgottenAlarm()
 
 			west.must(west.host.Cluster().Import(t.Context(), bytes.NewReader(backup)))
 			time.Sleep(10 * time.Second)
@@ -175,7 +160,7 @@ func TestTheSearchForCopiedLogs(t *testing.T) {
 				t.Errorf("%s was called %d times, want %d", c.method, got, c.wantCalls)
 			}
 			if c.wantAlarm {
-				s.wantEmptyStoreAlarm()
+				s.wantForgottenAlarm()
 			} else {
 				s.must(s.health())
 			}
@@ -197,7 +182,7 @@ func TestAnEmptyStoreThatIsDownAtTheStartIsAnAlarmLater(t *testing.T) {
 		time.Sleep(time.Minute)
 		setDown(backend, false)
 		time.Sleep(time.Minute)
-		west.wantEmptyStoreAlarm()
+		west.wantForgottenAlarm()
 	})
 }
 
@@ -210,10 +195,7 @@ func TestTheLossOfStoreAndSourceLeavesAWayToAWritableTopic(t *testing.T) {
 			t.Errorf("a producer gets %v", err)
 		}
 
-		ctx, cluster := asAdmin(t.Context()), west.host.Cluster()
-		_, err := cluster.CreateLink(ctx, "any", link.NewCreateRequest("bootstrap.servers", "none:9092"), &store.CreateLinkOptions{SkipRemote: true})
-		west.must(err)
-		west.must(cluster.DeleteLink(ctx, "any", nil))
+		west.createAndDeleteALink()
 		time.Sleep(10 * time.Second)
 		west.must(west.health())
 		west.produce("t", 0, "b")
@@ -285,6 +267,201 @@ func TestAnImportClosesTheTopicsThatAnEmptyStoreHasOpened(t *testing.T) {
 		west.must(west.host.Cluster().Import(t.Context(), bytes.NewReader(backup)))
 		if err := west.tryProduce("t", 0, "d"); !errors.Is(err, host.ErrReadOnly) {
 			t.Errorf("a producer of the paused topic gets %v", err)
+		}
+	})
+}
+
+func (s *copying) createAndDeleteALink() {
+	s.t.Helper()
+	ctx, cluster := asAdmin(s.t.Context()), s.host.Cluster()
+	_, err := cluster.CreateLink(ctx, "any", link.NewCreateRequest("bootstrap.servers", "none:9092"), &store.CreateLinkOptions{SkipRemote: true})
+	s.must(err)
+	s.must(cluster.DeleteLink(ctx, "any", nil))
+}
+
+func (s *copying) wantReadOnly(topic string) {
+	s.t.Helper()
+	if err := s.tryProduce(topic, 0, "stray"); !errors.Is(err, host.ErrReadOnly) {
+		s.t.Errorf("a producer of %s gets %v", topic, err)
+	}
+}
+
+// newBackedUp returns servers with the mirror topics t and u, and a backup of west's store that has only t. That store has
+// deleted a link after t began, and before u did.
+func newBackedUp(t *testing.T, prepare func(east, west *copying)) (east, west *copying, backup []byte) {
+	east, west = newMirrored(t, prepare)
+	west.createAndDeleteALink()
+	settle()
+	backup = west.backUpStore()
+
+	east.produce("u", 0, "a")
+	west.createMirrors("u")
+	settle()
+	return east, west, backup
+}
+
+func TestAnOlderStoreOpensNoMirrorTopic(t *testing.T) {
+	for name, lose := range map[string]func(west *copying, backup []byte){
+		"a backup": (*copying).restartWithStore,
+		"a backup, after a pause": func(west *copying, backup []byte) {
+			west.alter(link.Pause, "u")
+			west.restartWithStore(backup)
+		},
+		"a backup, after a failover without a producer": func(west *copying, backup []byte) {
+			west.alter(link.Failover, "u")
+			west.awaitStatus("u", link.MirrorStopped, time.Minute)
+			west.restartWithStore(backup)
+		},
+		"an empty store that gets the link again": func(west *copying, _ []byte) {
+			west.restartWithStore(nil)
+			west.createLink("dr")
+		},
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			_, west, backup := newBackedUp(t, nil)
+			lose(west, backup)
+			time.Sleep(10 * time.Second)
+			west.wantForgottenAlarm()
+			west.wantReadOnly("u")
+			west.wantValues("u", "a")
+		})
+	}
+}
+
+func TestAnOlderStoreCopiesTheTopicsThatItHas(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		east, west, backup := newBackedUp(t, nil)
+		west.restartWithStore(backup)
+		east.produce("t", 0, "b")
+		west.awaitEnd("t", 0, 2, time.Minute)
+	})
+}
+
+func TestAnOlderStoreOpensNoFormerSource(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		backup := east.backUpStore()
+		west.complete(link.ReverseAndStart)
+		east.restartWithStore(backup)
+		east.wantReadOnly("t")
+	})
+}
+
+// No process restarts, and nobody calls Bind.
+func TestALaggingStandbyOfTheDatabaseIsAnAlarm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var backend *faultkv.Backend
+		primary, promote := context.WithCancel(t.Context())
+		_, west, backup := newBackedUp(t, func(_, west *copying) {
+			inner := west.backend
+			backend = faultkv.New(inner)
+			west.backend = backend
+			backend.ReplaceWatch(func(ctx context.Context, prefix string, from kv.Revision) iter.Seq2[kv.Change, error] {
+				if primary.Err() != nil {
+					return backend.Inner().Watch(ctx, prefix, from)
+				}
+				return func(yield func(kv.Change, error) bool) {
+					ctx, cancel := context.WithCancel(ctx)
+					defer cancel()
+					defer context.AfterFunc(primary, cancel)()
+					for change, err := range inner.Watch(ctx, prefix, from) {
+						if primary.Err() != nil {
+							err = kv.ErrCompacted
+						}
+						if !yield(change, err) || err != nil {
+							return
+						}
+					}
+				}
+			})
+		})
+		time.Sleep(time.Minute)
+		west.must(west.health())
+
+		standby := memstore.New(nil)
+		loaded, err := store.New("west", standby, nil)
+		west.must(err)
+		west.must(loaded.Import(t.Context(), bytes.NewReader(backup)))
+		backend.SetInner(standby)
+		promote()
+		time.Sleep(time.Minute)
+		west.wantForgottenAlarm()
+		west.wantReadOnly("u")
+	})
+}
+
+func TestAForgottenTopicHasWaysOut(t *testing.T) {
+	for name, wayOut := range map[string]func(east, west *copying, newest []byte){
+		"the deletion of any link, without the source": func(east, west *copying, _ []byte) {
+			east.stop()
+			west.createAndDeleteALink()
+			west.produce("u", 0, "b")
+			east.start()
+		},
+		"the deletion of the topic": func(_, west *copying, _ []byte) {
+			west.must(west.Delete(west.t.Context(), "u", west.edit("u", (*fakeplane.Topic).Delete)))
+			west.must(west.health())
+			west.createMirrors("u")
+			west.awaitEnd("u", 0, 1, time.Minute)
+		},
+		"the newest store": func(_, west *copying, newest []byte) { west.restartWithStore(newest) },
+	} {
+		bubbleRun(t, name, func(t *testing.T) {
+			east, west, backup := newBackedUp(t, nil)
+			newest := west.backUpStore()
+			west.restartWithStore(backup)
+			time.Sleep(time.Minute)
+			west.wantForgottenAlarm()
+
+			wayOut(east, west, newest)
+			time.Sleep(2 * time.Minute)
+			west.must(west.health())
+		})
+	}
+}
+
+func TestTheDeletionOfMirrorTopicsAndLinksIsNoAlarm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, west, _ := newBackedUp(t, nil)
+		west.must(west.Delete(t.Context(), "u", west.edit("u", (*fakeplane.Topic).Delete)))
+		west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
+		for range 60 {
+			time.Sleep(time.Second)
+			west.must(west.health())
+		}
+		west.produce("t", 0, "b")
+	})
+}
+
+func TestTheSourceOfAReversalThatWasGivenUpStaysWritable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		east, west := newMirrored(t, nil)
+		west.alter(link.Pause, "t")
+		settle()
+		east.produce("t", 0, "b")
+		west.setHook(failingIn("Append"))
+		west.alter(link.Resume, "t")
+		west.complete(link.ReverseAndStart)
+		east.wantReadOnly("t")
+
+		west.complete(link.Pause)
+		east.restart()
+		time.Sleep(time.Minute)
+		east.must(east.health())
+		east.produce("t", 0, "c")
+	})
+}
+
+func TestAFailedSearchForCopiedLogsIsLoggedWithItsCause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log lockedLog
+		newCopying(t, func(east, _ *copying) {
+			east.logger = slog.New(slog.NewTextHandler(&log, nil))
+			east.answerCalls("Topics", "", func(int64) error { return errors.New("the disk rejects hunter2") })
+		}, "ssl.key.password", "hunter2")
+		time.Sleep(time.Minute)
+		if !strings.Contains(log.String(), `has failed, and is repeated" cluster=east error="the disk rejects [redacted]"`) {
+			t.Errorf("the log is %s", &log)
 		}
 	})
 }

@@ -1,0 +1,165 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/seam"
+	"github.com/clusterlink-go/clusterlink/store/internal/condition"
+)
+
+// forgottenLogs has the copied logs that a [Copier]'s store does not know, because it is empty, or older than their mirror
+// topics. They stay read-only until the store has the topic again, or has deleted a link since. The zero value is ready.
+type forgottenLogs struct {
+	// past is nil until the store was read after the last [Copier.Bind].
+	past atomic.Pointer[storePast]
+
+	mu    sync.Mutex
+	since map[string]time.Time // by topic
+}
+
+// storePast is the result of [seam.Store].ReadPast.
+type storePast struct {
+	hasHadLink bool
+	releasedAt int64
+}
+
+// releases reports whether the past, which may be nil, explains why no link has a copied log. If the log does not tell
+// when its mirror topic began, any link does. So it is for a time in the future, which no deletion could reach.
+func (p *storePast) releases(state *topicState) bool {
+	switch {
+	case p == nil:
+		return false
+	case state.MirroredAt <= 0, state.MirroredAt > time.Now().UnixMilli():
+		return p.hasHadLink
+	}
+	return p.releasedAt >= state.MirroredAt
+}
+
+func (f *forgottenLogs) add(topic string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if f.since == nil {
+		f.since = map[string]time.Time{}
+	}
+	f.since[topic] = cmp.Or(f.since[topic], time.Now())
+}
+
+func (f *forgottenLogs) remove(topic string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	delete(f.since, topic)
+}
+
+func (f *forgottenLogs) topics() []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Collect(maps.Keys(f.since))
+}
+
+// whatStore is the [Failure].What of forgotten logs.
+const whatStore = "store"
+
+// addTo adds one failure for all forgotten logs, which names the first.
+func (f *forgottenLogs) addTo(status *Status) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.since) == 0 {
+		return
+	}
+
+	first := slices.Min(slices.Collect(maps.Keys(f.since)))
+	err := errForgotten(first)
+	if len(f.since) > 1 {
+		err = fmt.Errorf("%w (%d such topics)", err, len(f.since))
+	}
+	status.Failures = append(status.Failures, Failure{What: whatStore, Since: f.since[first], Attempts: 1, Err: err})
+}
+
+func errForgotten(topic string) error {
+	return fmt.Errorf("the log of %q was a mirror topic, but the store has never had a link with it; bring the newest store back, or delete the topic "+
+		"and mirror it again; to make all such topics writable instead, create any link with validate_link=false, and delete it", topic)
+}
+
+// readPast reads the store's past again.
+func (c *Copier) readPast(ctx context.Context) (*storePast, error) {
+	hasHadLink, releasedAt, err := seam.Of(c.cluster.Load()).ReadPast(ctx)
+	if err != nil {
+		return nil, err
+	}
+	past := &storePast{hasHadLink: hasHadLink, releasedAt: releasedAt}
+	c.forgotten.past.Store(past)
+	return past, nil
+}
+
+// isReleased reports whether clients may write to a copied log. The caller must just have found that no link has it.
+func (c *Copier) isReleased(ctx context.Context, state *topicState) (bool, error) {
+	if c.forgotten.past.Load().releases(state) {
+		return true, nil
+	}
+	past, err := c.readPast(ctx)
+	return past.releases(state), err
+}
+
+// checkStoreKnows is for a topic whose [Gate] has admitted a client. It takes that back, and returns an error that matches
+// [ErrReadOnly], if the store has forgotten the log.
+func (c *Copier) checkStoreKnows(ctx context.Context, t *localTopic, state *topicState) error {
+	if !t.gate.isOrdinary() || !state.Copying {
+		return nil
+	}
+
+	isReleased, err := c.isReleased(ctx, state)
+	if isReleased {
+		c.forgotten.remove(t.name)
+		return nil
+	}
+	t.gate = Gate{}
+	if err != nil {
+		return err
+	}
+	c.forgotten.add(t.name)
+	return fmt.Errorf("%w: %w", ErrReadOnly, errForgotten(t.name))
+}
+
+// updateForgotten begins or ends the alarm of one log, and reports whether the store has forgotten it. Unlike
+// [Copier.checkStoreKnows], it does not hold the topic's lock while it reads the store.
+func (c *Copier) updateForgotten(ctx context.Context, topic string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, condition.ServedHangAfter)
+	defer cancel()
+
+	isForgotten, err := catchPanic(ctx, c, func() (bool, error) { return c.isForgotten(ctx, topic) })
+	if isForgotten {
+		c.forgotten.add(topic)
+	} else if err == nil {
+		c.forgotten.remove(topic)
+	}
+	return isForgotten, err
+}
+
+func (c *Copier) isForgotten(ctx context.Context, topic string) (bool, error) {
+	t := c.topics.use(topic)
+	defer c.topics.release(t)
+
+	info, err := c.awaitTopic(ctx, topic)
+	state := t.state.Load()
+	if !info.Exists || state == nil || !state.Copying || c.forgotten.past.Load().releases(state) {
+		return false, err
+	}
+
+	switch isOrdinary, err := checkWritable(ctx, c.cluster.Load(), topic); {
+	case errors.Is(err, ErrReadOnly):
+		return false, nil
+	case !isOrdinary:
+		return false, err
+	}
+	isReleased, err := c.isReleased(ctx, state)
+	return err == nil && !isReleased && c.isKnownToExist(t), err // a deletion of the topic also removes its record
+}
