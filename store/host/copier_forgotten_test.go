@@ -465,3 +465,16 @@ func TestAFailedSearchForCopiedLogsIsLoggedWithItsCause(t *testing.T) {
 		}
 	})
 }
+
+// Users have such bytes, so never change them.
+func TestTheTimeOfAMirrorTopicKeepsItsBytes(t *testing.T) {
+	const state = `{"version":1,"topic_id":"west-1","copying":true,"mirrored_ms":946684800000,"source_epochs":[{"epoch":0,"min_end":1}]}`
+	synctest.Test(t, func(t *testing.T) {
+		_, west := newMirrored(t, nil)
+		west.complete(link.Pause)
+		west.complete(link.Resume)
+		if saved, err := west.log.State(t.Context(), "t"); err != nil || string(saved) != state {
+			t.Errorf("a mirror topic has the state %s, with the error %v", saved, err)
+		}
+	})
+}

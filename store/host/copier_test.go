@@ -152,7 +152,7 @@ func TestStateOfVersion1(t *testing.T) {
 		east.must(err)
 		const want = `{"version":1,"topic_id":"east-1","was_compacted":true,"has_skipped":true,` +
 			`"own_epochs":[{"epoch":7,"starts":[1]},{"epoch":9,"starts":[2]},{"epoch":10,"starts":[3]}],` +
-			`"written":true,"source_epochs":[{"epoch":0,"min_end":0}]}`
+			`"written":true}`
 		if string(saved) != want {
 			t.Errorf("after a write the state is %s, want %s", saved, want)
 		}

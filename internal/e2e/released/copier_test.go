@@ -78,6 +78,8 @@ type savedTopic struct {
 	Partitions []savedPartition
 	// State has the bytes of Log.SaveState.
 	State string
+	// Committed is the offset of the group with the topic's name in the first partition, or 0 if it has none.
+	Committed int64 `json:",omitempty"`
 }
 
 type savedPartition struct {
@@ -156,11 +158,17 @@ func openServers(t *testing.T, dir string, logs savedLogs) (east, west *server) 
 func openServer(t *testing.T, id string, backend kv.Backend) *server {
 	s := &server{t: t}
 	s.Copier = storehost.NewCopier(&s.log, func(context.Context, *store.Link) (storehost.Source, error) { return s.other.Source(), nil })
-	var err error
-	s.host, err = storehost.New(id, "h", backend, s, &store.Options{Unencrypted: true, Logger: slog.New(slog.DiscardHandler)})
-	must(t, err)
-	s.Bind(s.host.Cluster())
+	s.openHost(id, backend, s, store.Options{Unencrypted: true})
 	return s
+}
+
+// openHost gives the server its host, which calls whole: the server, or what embeds it.
+func (s *server) openHost(id string, backend kv.Backend, whole storehost.Server, opts store.Options) {
+	opts.Logger = slog.New(slog.DiscardHandler)
+	var err error
+	s.host, err = storehost.New(id, "h", backend, whole, &opts)
+	must(s.t, err)
+	s.Bind(s.host.Cluster())
 }
 
 // mount adds saved topics to the log.
@@ -181,7 +189,15 @@ func (s *server) mount(topics map[string]savedTopic) {
 				p.Start, p.End = saved.Partitions[i].Start, saved.Partitions[i].End
 			}
 		}))
+		if saved.Committed != 0 {
+			s.commit(name, saved.Committed)
+		}
 	}
+}
+
+// commit is a commit of the group with the topic's name.
+func (s *server) commit(topic string, offset int64) {
+	must(s.t, s.log.WithPartition(topic, 0, func(p *memlog.Partition) { p.Commits[topic] = offset }))
 }
 
 // start runs the host until the test ends.

@@ -149,6 +149,22 @@ func playPasts(t *testing.T, east, west *server) {
 		time.Sleep(time.Minute)
 		produceEverywhere("after a verb", east, west)
 	}
+	playForcedDeletion(t, east, west)
+}
+
+// playForcedDeletion leaves west a copied log without a link, which only the stored time of the deletion makes writable.
+func playForcedDeletion(t *testing.T, east, west *server) {
+	const topic = "link-deleted"
+	must(t, east.log.Grow(t.Context(), topic, 1, nil))
+	east.produce(topic, 0, "first")
+
+	c := west.host.Cluster()
+	_, err := c.CreateLink(t.Context(), "deleted", link.NewCreateRequest("bootstrap.servers", "east.example.com:9092"), nil)
+	must(t, err)
+	_, err = c.CreateMirror(t.Context(), "deleted", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
+	must(t, err)
+	time.Sleep(time.Minute)
+	must(t, c.DeleteLink(t.Context(), "deleted", &store.DeleteLinkOptions{Force: true}))
 }
 
 // produceEverywhere writes a record to each writable topic, and waits until it is copied.
@@ -190,6 +206,7 @@ func (s *server) savedTopics(t *testing.T) map[string]savedTopic {
 		must(t, err)
 		must(t, s.log.WithTopic(name, func(topic *memlog.Topic) {
 			saved := savedTopic{ID: topic.ID, Compacted: topic.Configs["cleanup.policy"] == "compact", State: string(state)}
+			saved.Committed = topic.Partitions[0].Commits[name]
 			for _, p := range topic.Partitions {
 				partition := savedPartition{Start: p.Start, End: p.End}
 				for _, r := range p.Records {
