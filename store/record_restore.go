@@ -6,7 +6,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm"
 )
 
-// restoredLog has the end offsets of the log that a restore is to truncate, as 54e850a6 and earlier commits stored them.
+// restoredLog has the end offsets of the log that a restore is to truncate, as early releases stored them.
 // Nothing acts on them. They stay in the record and in its export until that restore ends.
 type restoredLog struct {
 	ends []int64

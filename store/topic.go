@@ -52,7 +52,7 @@ type TopicInfo struct {
 	// usually copies the log again. A server that lets users switch compaction off must set it, or a restore can lose keys.
 	WasCompacted bool
 	// Retention is nil if it is unknown. Unless both clusters set it, the dry run of a restore assumes that the new source
-	// keeps less, and so may count too much. Nor is a reversal rejected that shortens a retention.
+	// keeps less, and so may count too much. A reversal is then rejected if only the other half syncs a retention.
 	Retention *Retention
 }
 

@@ -56,7 +56,7 @@ func warningCodes(problems validate.Problems) (codes []link.Code) {
 	return codes
 }
 
-// withStoredLink returns clusters that the release 54e850a6 has stored, of which west keeps one link. Its name says what
+// withStoredLink returns clusters that an earlier release has stored, of which west keeps one link. Its name says what
 // is wrong with its configs. East has the topic orders with five records.
 func withStoredLink(t *testing.T, name string) *clustertest.T {
 	t.Helper()

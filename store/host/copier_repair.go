@@ -9,7 +9,8 @@ import (
 )
 
 // Repair calls cut, which removes records from the end of a topic because the log has found them damaged or lost. Other
-// clusters that have copied those records then notice that the logs have diverged.
+// clusters that have copied those records then notice that the logs have diverged. The host does not log the cut, so do
+// that yourself.
 //
 // A mirror topic copies the records again. A gap among them is a suspected loss, because the cut may have removed a
 // tombstone that the source no longer has; that does not apply to a partition that the cut leaves empty. Repair saves

@@ -20,6 +20,8 @@ import (
 //   - Return an error only if the whole call has got no answer. Wrap [store.ErrPeerUnreachable] or
 //     [store.ErrPeerRefused] if that is the cause, and include no secret.
 //   - Report the failure of one topic, partition or broker inside the answer, so that the others are still copied.
+//   - In Describe, don't wait for a slow topic: answer for the others, and give it a Reason. Otherwise the whole link can
+//     stall for minutes once more than 32 topics hang.
 //
 // # Apache Kafka
 //
@@ -49,6 +51,13 @@ import (
 //   - Set [Chunk].Next to the end of the last batch. Markers, aborted records and compacted records have offsets that a
 //     consumer never sees, and a log that ends at the last visible record stays too short for a promotion.
 //   - Use a fetch session for many partitions. Without one, 2000 idle partitions cost 400 kB a second.
+//
+// The link also needs a [store.Peer] for Kafka:
+//
+//   - Ask a broker for the cluster id in each call. Reuse clients, because the library never closes a Peer.
+//   - Kafka knows nothing of links, so return [store.ErrLinkNotFound] for a half, and describe every topic as an ordinary
+//     one. Set Readable unless Kafka denies READ.
+//   - Let concurrent calls share requests that begin after them: the host asks about hundreds of topics at a time.
 type Source interface {
 	// Describe returns the metadata of at most 1000 topics.
 	Describe(ctx context.Context, request DescribeRequest) (DescribeAnswer, error)

@@ -16,7 +16,7 @@ var ErrExpired = errors.New("kv: lease expired")
 // without writing records. Without it, each host of a cluster commits a heartbeat every second.
 // Clause C21 of the contract applies to it.
 //
-// A Backend that wraps another one can implement Leaser with [Leases].
+// A Backend that wraps another one must pass on its leases, or all hosts fall back to heartbeats; see [Leases].
 type Leaser interface {
 	// Grant creates a lease that expires when it was not renewed for ttl. The error matches
 	// [errors.ErrUnsupported] if the backend has no leases after all.
