@@ -1,12 +1,9 @@
 package host
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,9 +17,8 @@ import (
 type forgottenLogs struct {
 	// past is nil until the store was read after the last [Copier.Bind].
 	past atomic.Pointer[storePast]
-
-	mu    sync.Mutex
-	since map[string]time.Time // by topic
+	// since has by topic the time.Time at which its alarm began.
+	since sync.Map
 }
 
 // storePast is the result of [seam.Store].ReadPast.
@@ -43,45 +39,27 @@ func (p *storePast) releases(state *topicState) bool {
 	return p.releasedAt >= state.MirroredAt
 }
 
-func (f *forgottenLogs) add(topic string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-
-	if f.since == nil {
-		f.since = map[string]time.Time{}
-	}
-	f.since[topic] = cmp.Or(f.since[topic], time.Now())
-}
-
-func (f *forgottenLogs) remove(topic string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	delete(f.since, topic)
-}
-
-func (f *forgottenLogs) topics() []string {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return slices.Collect(maps.Keys(f.since))
-}
-
 // whatStore is the [Failure].What of forgotten logs.
 const whatStore = "store"
 
 // addTo adds one failure for all forgotten logs, which names the first.
 func (f *forgottenLogs) addTo(status *Status) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if len(f.since) == 0 {
+	failure, first, count := Failure{What: whatStore, Attempts: 1}, "", 0
+	for key, since := range f.since.Range {
+		count++
+		if topic := key.(string); first == "" || topic < first {
+			first, failure.Since = topic, since.(time.Time)
+		}
+	}
+	if count == 0 {
 		return
 	}
 
-	first := slices.Min(slices.Collect(maps.Keys(f.since)))
-	err := errForgotten(first)
-	if len(f.since) > 1 {
-		err = fmt.Errorf("%w (%d such topics)", err, len(f.since))
+	failure.Err = errForgotten(first)
+	if count > 1 {
+		failure.Err = fmt.Errorf("%w (%d such topics)", failure.Err, count)
 	}
-	status.Failures = append(status.Failures, Failure{What: whatStore, Since: f.since[first], Attempts: 1, Err: err})
+	status.Failures = append(status.Failures, failure)
 }
 
 func errForgotten(topic string) error {
@@ -118,14 +96,14 @@ func (c *Copier) checkStoreKnows(ctx context.Context, t *localTopic, state *topi
 
 	isReleased, err := c.isReleased(ctx, state)
 	if isReleased {
-		c.forgotten.remove(t.name)
+		c.forgotten.since.Delete(t.name)
 		return nil
 	}
 	t.gate = Gate{}
 	if err != nil {
 		return err
 	}
-	c.forgotten.add(t.name)
+	c.forgotten.since.LoadOrStore(t.name, time.Now())
 	return fmt.Errorf("%w: %w", ErrReadOnly, errForgotten(t.name))
 }
 
@@ -137,9 +115,9 @@ func (c *Copier) updateForgotten(ctx context.Context, topic string) (bool, error
 
 	isForgotten, err := catchPanic(ctx, c, func() (bool, error) { return c.isForgotten(ctx, topic) })
 	if isForgotten {
-		c.forgotten.add(topic)
+		c.forgotten.since.LoadOrStore(topic, time.Now())
 	} else if err == nil {
-		c.forgotten.remove(topic)
+		c.forgotten.since.Delete(topic)
 	}
 	return isForgotten, err
 }

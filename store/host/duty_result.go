@@ -69,11 +69,11 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 		return "", err
 	}
 
-	ends, err := d.localEnds(ctx)
+	local, err := d.localTopic(ctx)
 	if err != nil {
 		return "", err
 	}
-	if reason := logcheck.Untruncated(ends, d.Offsets); reason != nil {
+	if reason := logcheck.Untruncated(local.EndOffsets, d.Offsets); reason != nil {
 		return "", stalledBy(reason)
 	}
 
@@ -82,18 +82,7 @@ func (d *duty) truncate(ctx context.Context, job *Job) (topicID string, err erro
 	return topicID, nil
 }
 
-// localEnds returns the end offsets of the duty's topic on this cluster, or nil if the server has no [store.Topics] or
-// that gives no ends.
-func (d *duty) localEnds(ctx context.Context) ([]int64, error) {
-	info, err := d.localTopic(ctx)
-	return info.EndOffsets, err
-}
-
-// localTopic describes the duty's topic on this cluster. The result is zero if the server has no [store.Topics].
+// localTopic describes the duty's topic on this cluster.
 func (d *duty) localTopic(ctx context.Context) (store.TopicInfo, error) {
-	local := d.host.seam.Topics()
-	if local == nil {
-		return store.TopicInfo{}, nil
-	}
-	return local.Topic(ctx, d.Topic)
+	return d.host.seam.Topics().Topic(ctx, d.Topic)
 }

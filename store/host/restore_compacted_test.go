@@ -26,7 +26,7 @@ func promotedWhileCompacted(t *testing.T, prepare func(east, west *copying)) (ea
 	return east, west
 }
 
-// withoutTombstoneTime is a cluster of the last release.
+// withoutTombstoneTime is a cluster whose messages lack the optional member tombstone_ms.
 type withoutTombstoneTime struct{ store.Peer }
 
 func (p withoutTombstoneTime) PeerTopic(ctx context.Context, id link.ID, topic string) (store.PeerTopic, error) {

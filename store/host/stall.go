@@ -112,11 +112,11 @@ func (d *duty) lookForStall(ctx context.Context) error {
 	if !view(d.observed, condition.View.NeedsEnds) {
 		return nil
 	}
-	ends, err := d.localEnds(ctx)
-	if err != nil || ends == nil {
+	local, err := d.localTopic(ctx)
+	if err != nil || local.EndOffsets == nil {
 		return err
 	}
 
-	d.observed.step(condition.EndsRead{Ends: ends})
+	d.observed.step(condition.EndsRead{Ends: local.EndOffsets})
 	return d.showObstacle(ctx)
 }

@@ -47,21 +47,22 @@ func TestReleasedCopierWithMovedGroups(t *testing.T) {
 		west.start()
 		time.Sleep(time.Minute)
 		west.commit("follows", 3)
+		east.alter("moved-failing-over", link.Failover)
 		time.Sleep(10 * time.Minute)
 		describeTopics(got, "later", east.log.Names(), east, west)
 		describeLinks(got, "later", east, west)
 
 		east.isMisled.Store(false)
 		west.commit("drilled", 3)
-		east.alter("moved-failing-over", link.Failover)
 		time.Sleep(10 * time.Minute)
 		describeTopics(got, "finished", groupTopics, east, west)
 		describeLinks(got, "finished", east, west)
 
 		// The release kept the group at 5. That skips records if the group's run on east was a drill.
 		want := movedAnswers(t, "opened ", "later ", "finished ")
-		const failedOver = "finished east moved-failing-over"
-		want[failedOver] = strings.Replace(want[failedOver], "committed=5", "committed=2", 1)
+		for _, key := range []string{"later east moved-failing-over", "finished east moved-failing-over"} {
+			want[key] = strings.Replace(want[key], "committed=5", "committed=2", 1)
+		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
