@@ -32,8 +32,8 @@ var faults = []fault{
 	{"a Gate misses that producers have created the topic", []edit{{inHost, "Gate.checkNotCreatedByProducers", "return nil"}}},
 	{"two hosts overlap", []edit{{inScheduler, "Scheduler.AwaitStopped", "return"}}},
 
-	// Records and offsets. The last report of a reversal asks the source again whether it is fenced, and where it ends. That
-	// makes the first edit of the first two faults harmless, so their second edit removes this check.
+	// Records and offsets. The last report of a reversal asks the source again whether it is fenced, and where it ends. The
+	// first edit of the first two faults then loses no record, so their second edit removes this check.
 	{"a fence is confirmed early", []edit{{inStore, "isFencing", "return false"}, {inStore, "PeerTopic.allowsEndOfReversal", "return true"}}},
 	{"a reversal does not copy its last records", []edit{
 		skipsCopy("d.mirror.State.Verb != fsm.Promoting"), {inStore, "PeerTopic.mayHaveMoreThan", "return false"},
@@ -56,8 +56,12 @@ var faults = []fault{
 			return nil, err
 		}`}}},
 	{"deadlines never pass", []edit{{inStore, "tickRun.wait", "return time.Second"}}},
-	{"a request is not repeated", []edit{{inHost, "duty.deliver", `
-		return scheduler.Finished, a.Call(ctx, d.host.opts.storeTimeout(), func(ctx context.Context) error { return d.callDeliver(ctx, job) })`}}},
+	// The store says if an answer leaves a duty to be done, which makes the first edit harmless. The second one removes that.
+	{"a request is not repeated", []edit{
+		{inHost, "duty.deliver", `
+		return scheduler.Finished, a.Call(ctx, d.host.opts.storeTimeout(), func(ctx context.Context) error { return d.callDeliver(ctx, job) })`},
+		{inStore, "Duty.remains", "return nil"},
+	}},
 	{"work that has failed is given up", []edit{{inHost, "duty.finish", "if a.FailingFor() > 0 { return scheduler.Finished, nil }"}}},
 
 	// Statuses and speed.
