@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ func (r *run) await(operate func(*site, context.Context), unfinished func(*site)
 			operate(s, ctx)
 		}
 		for _, s := range r.sites {
-			if err := unfinished(s); err != nil {
+			if err := cmp.Or(unfinished(s), s.checkChanges()); err != nil {
 				return fmt.Errorf("%s: %w", s.id, err)
 			}
 		}
@@ -65,8 +66,8 @@ func (r *run) awaitEnd() error {
 // awaitFailovers is awaitEnd for a lastingOutage. Each cluster takes the others for dead.
 func (r *run) awaitFailovers() error {
 	return r.await((*site).failOverAll, func(s *site) error {
-		for _, m := range s.truth.mirrorsWhere(needsFailover) {
-			return fmt.Errorf("the other cluster stays dead, and the failover of %s does not end: %+v", m.Topic, m.State)
+		if left := s.truth.mirrorsWhere(needsFailover); len(left) > 0 {
+			return fmt.Errorf("the other cluster stays dead, and the failover of %s does not end: %+v", left[0].Topic, left[0].State)
 		}
 		return s.checkGates()
 	})

@@ -87,8 +87,6 @@ type hangs struct {
 	byTopic map[string]*hang
 	// from is when the first hang may begin.
 	from time.Time
-	// recovery is how long after its hang a topic may still be behind.
-	recovery time.Duration
 }
 
 func newHangs(t *testing.T, seed uint64, events *eventCounts) *hangs {
@@ -112,6 +110,9 @@ func newHangs(t *testing.T, seed uint64, events *eventCounts) *hangs {
 	}
 
 	roundTrip := oneOf[time.Duration](d, 2, 70, 300) * time.Millisecond
+	if bad == 80 { // so many backlogs take turns, and hangRecovery is for a quick link
+		roundTrip = min(roundTrip, 70*time.Millisecond)
+	}
 	for _, s := range h.servers() {
 		s.roundTrip = roundTrip
 		s.log = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: func(ctx context.Context, method, topic string) error {
@@ -163,12 +164,7 @@ func (h *hangs) countCall(one *hang, change int) {
 
 func (h *hangs) play() {
 	d := h.dice
-	responseBytes := oneOf(d, "4000", "52428800")
-	h.recovery = hangRecovery
-	if responseBytes == "4000" { // the backlog of a topic needs up to four such responses, and the topics take turns
-		h.recovery = max(hangRecovery, 4*time.Duration(len(h.byTopic))*h.a.roundTrip)
-	}
-	h.start("replica.fetch.response.max.bytes", responseBytes)
+	h.start("replica.fetch.response.max.bytes", oneOf(d, "4000", "52428800"))
 	time.Sleep(time.Until(h.from) - time.Second)
 	if d.oneIn(3) {
 		h.note(nil, "b restarts")
@@ -185,7 +181,7 @@ func (h *hangs) play() {
 			h.later(time.Until(one.from), func() { h.check(topic, h.provoke(one)) })
 			verbsFrom = one.from.Add(time.Second)
 			if one.until.Sub(one.from) < forEver {
-				end = latest(end, one.until.Add(h.recovery+5*time.Second))
+				end = latest(end, one.until.Add(hangRecovery+5*time.Second))
 			}
 		}
 		if verb := oneOf(d, "", "", "", "", link.Promote, link.ReverseAndStart); verb != "" {
@@ -261,7 +257,7 @@ var quotedTopic = regexp.MustCompile(`"(t\d+)"`)
 func (h *hangs) judgeLink(failures []host.Failure) error {
 	isWell := func(match []string) bool {
 		one := h.byTopic[match[1]]
-		return one == nil || time.Now().Before(one.from) || time.Since(one.until) >= h.recovery
+		return one == nil || time.Now().Before(one.from) || time.Since(one.until) >= hangRecovery
 	}
 	for _, f := range failures {
 		if f.Topic != "" {
@@ -284,7 +280,7 @@ func (h *hangs) judge(topic *pairTopic, ofSource, ofMirror error) error {
 
 	switch {
 	case since.IsZero():
-	case time.Since(one.until) >= h.recovery:
+	case time.Since(one.until) >= hangRecovery:
 		h.events.count(hangHasEnded)
 	case time.Since(one.until) >= 0 || min(time.Since(since), max(record, verb)) < hangShownAfter:
 		return nil

@@ -232,9 +232,6 @@ func (p *process) commit(ctx context.Context, t kv.Txn) (kv.Revision, error) {
 		rev, err = p.store.Commit(ctx, t)
 	}
 	lost := p.travel(ctx) != nil
-	if fate == 2 || p.mayLoseAnswers() {
-		p.store.excuse(rev)
-	}
 	if lost || fate == 1 || fate == 2 {
 		return 0, kv.ErrUnknownOutcome
 	}
@@ -247,20 +244,7 @@ func (p *process) commitLate(t kv.Txn) {
 	for i := range t.Ops {
 		t.Ops[i].Value = slices.Clone(t.Ops[i].Value)
 	}
-	p.doLate(func() {
-		if rev, err := p.store.Commit(p.ctx, t); err == nil {
-			p.store.excuse(rev)
-		}
-	})
-}
-
-// mayLoseAnswers reports whether a fault may have kept the answer to a commit from its caller.
-func (p *process) mayLoseAnswers() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	lately := func(kind stepKind) bool { return time.Since(p.until[kind]) < 3*time.Second }
-	return p.killed || slices.ContainsFunc([]stepKind{storeHangs, stall, slowStore}, lately)
+	p.doLate(func() { p.store.Commit(p.ctx, t) })
 }
 
 // overtake is another writer, which writes a counter of t again before t arrives.

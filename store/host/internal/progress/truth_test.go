@@ -23,8 +23,6 @@ type recordedStore struct {
 	memory, copied *memstore.Store
 
 	mu sync.Mutex
-	// excused has the commits whose answers a fault may have kept from their processes.
-	excused map[kv.Revision]bool
 	// order has the place of each commit among the changes of all clusters, which moves counts.
 	order map[kv.Revision]int64
 	moves *atomic.Int64
@@ -33,7 +31,7 @@ type recordedStore struct {
 func newRecordedStore(history int, moves *atomic.Int64) *recordedStore {
 	r := &recordedStore{
 		memory: memstore.New(&memstore.Options{MaxHistory: history}), copied: memstore.New(&memstore.Options{MaxHistory: 1 << 20}),
-		excused: map[kv.Revision]bool{}, order: map[kv.Revision]int64{}, moves: moves,
+		order: map[kv.Revision]int64{}, moves: moves,
 	}
 	r.Leaser = faultkv.NewLeaser(r.memory)
 	r.ReplaceCommit(r.commit)
@@ -56,102 +54,43 @@ func (r *recordedStore) commit(ctx context.Context, t kv.Txn) (kv.Revision, erro
 	return rev, nil
 }
 
-func (r *recordedStore) orderOf(rev kv.Revision) int64 {
+func (r *recordedStore) orderOf(e *store.WatchEvent) int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.order[rev]
-}
-
-func (r *recordedStore) excuse(rev kv.Revision) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.excused[rev] = true
-}
-
-func (r *recordedStore) isExcused(rev kv.Revision) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.excused[rev]
-}
-
-// change identifies an event of Watch or of Options.Changed.
-type change struct {
-	name, link, topic string
-	revision          kv.Revision // of its transaction
-}
-
-func changeOf(e *store.WatchEvent) change {
-	c := change{name: e.Name, link: e.Link, topic: e.Topic, revision: e.Revision}
-	if e.NewMirror != nil {
-		c.revision = e.NewMirror.Revision
+	if e.NewMirror != nil { // it has the revision of its transaction, also within a batch
+		return r.order[e.NewMirror.Revision]
 	}
-	return c
+	return r.order[e.Revision]
 }
 
-// changeSet counts changes. The zero value is ready.
-type changeSet struct {
+// change is what the events of Watch and of Options.Changed have in common.
+type change struct{ name, link, topic string }
+
+// changeBalance has how many more events Watch has got than Options.Changed in all processes.
+type changeBalance struct {
 	mu     sync.Mutex
 	counts map[change]int
 }
 
-func (cs *changeSet) add(e *store.WatchEvent) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-
-	if cs.counts == nil {
-		cs.counts = map[change]int{}
-	}
-	cs.counts[changeOf(e)]++
-}
-
-func (cs *changeSet) clone() map[change]int {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	return maps.Clone(cs.counts)
+func (b *changeBalance) add(e *store.WatchEvent, n int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.counts[change{e.Name, e.Link, e.Topic}] += n
 }
 
 func (s *site) noteChange(_ context.Context, e store.WatchEvent) {
 	s.events.count(e.Name)
-	s.changed.add(&e)
+	s.changes.add(&e, -1)
 }
 
-// compareChanges requires that Options.Changed has got each event of Watch once, unless a fault or a slow store
-// may have lost the answer to its commit, and no other event.
-func (r *run) compareChanges() error {
-	var watched, changed []map[change]int
-	time.Sleep(time.Millisecond) // the watches catch up
-	for _, s := range r.sites {
-		watched = append(watched, s.truth.watched.clone())
-	}
-	time.Sleep(5 * time.Second) // the answers to these commits arrive
-	for _, s := range r.sites {
-		changed = append(changed, s.changed.clone())
-	}
-	time.Sleep(time.Millisecond)
-
-	var err error
-	for i, s := range r.sites {
-		err = errors.Join(err, s.compareChangeSets(watched[i], changed[i], s.truth.watched.clone()))
-	}
-	return err
-}
-
-// compareChangeSets takes what Watch had got before changed was read, and all that it has got afterwards.
-func (s *site) compareChangeSets(watched, changed, all map[change]int) error {
-	// Within a batch, Watch gives the event of a mirror topic that has ended the revision before its own.
-	for c := range watched {
-		later := c
-		later.revision++
-		isExcused := !s.isQuick() || s.store.isExcused(c.revision) || s.store.isExcused(later.revision)
-		if changed[c]+changed[later] == 0 && !isExcused {
-			return fmt.Errorf("%s: Changed has missed %+v", s.id, c)
-		}
-	}
-	for c, n := range changed {
-		earlier := c
-		earlier.revision--
-		if n > 1 || all[c]+all[earlier] == 0 {
-			return fmt.Errorf("%s: Changed has got %+v %d times, and Watch %d times", s.id, c, n, all[c])
+// checkChanges requires that Options.Changed has got each event of Watch once. It may miss a commit whose answer was lost or late.
+func (s *site) checkChanges() error {
+	mayMiss := !s.isQuick() || s.here.had(lostAnswers, slowStore, storeHangs, stall, kill, restart)
+	s.changes.mu.Lock()
+	defer s.changes.mu.Unlock()
+	for c, n := range s.changes.counts {
+		if n < 0 || n > 0 && !mayMiss {
+			return fmt.Errorf("of the events %+v, Watch has got %d more than Changed", c, n)
 		}
 	}
 	return nil
@@ -159,19 +98,15 @@ func (s *site) compareChangeSets(watched, changed, all map[change]int) error {
 
 // truth is what a cluster's store has, and since when.
 type truth struct {
-	watched changeSet
-
 	mu      sync.Mutex
 	links   map[string]*trueLink
 	mirrors map[string]*trueMirror
-	// deletedDown has by name when a link that was down was last deleted. A status may still show it beside its successor.
-	deletedDown map[string]time.Time
 }
 
 type trueLink struct {
 	*store.Link
-	// since is the last change that restarts the work of its topics. wasDown is when it last ceased to be down.
-	since, wasDown time.Time
+	// since is the last change that restarts the work of its topics.
+	since time.Time
 }
 
 func (l *trueLink) isDown() bool {
@@ -191,7 +126,7 @@ func (s *site) followTruth() (*truth, error) {
 		return nil, err
 	}
 
-	t := &truth{links: map[string]*trueLink{}, deletedDown: map[string]time.Time{}, mirrors: map[string]*trueMirror{}}
+	t := &truth{links: map[string]*trueLink{}, mirrors: map[string]*trueMirror{}}
 	s.servers.Go(func() {
 		var order int64
 		for e, err := range copied.Watch(s.ctx, 0) {
@@ -200,7 +135,8 @@ func (s *site) followTruth() (*truth, error) {
 			}
 			if err == nil {
 				t.apply(&e)
-				order = max(order, s.store.orderOf(changeOf(&e).revision))
+				s.changes.add(&e, 1)
+				order = max(order, s.store.orderOf(&e))
 				s.roles.add(move{place: place{s, e.Topic}, event: &e, order: order})
 			}
 		}
@@ -209,7 +145,6 @@ func (s *site) followTruth() (*truth, error) {
 }
 
 func (t *truth) apply(e *store.WatchEvent) {
-	t.watched.add(e)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -223,17 +158,11 @@ func (t *truth) apply(e *store.WatchEvent) {
 		}
 	case e.NewLink == nil:
 		maps.DeleteFunc(t.mirrors, func(_ string, m *trueMirror) bool { return m.Link == e.Link })
-		if l := t.links[e.Link]; l != nil && l.isDown() {
-			t.deletedDown[e.Link] = now
-		}
 		delete(t.links, e.Link)
 	case t.links[e.Link] == nil:
-		t.links[e.Link] = &trueLink{Link: e.NewLink, since: now, wasDown: t.deletedDown[e.Link]}
+		t.links[e.Link] = &trueLink{Link: e.NewLink, since: now}
 	default:
 		l := t.links[e.Link]
-		if l.isDown() {
-			l.wasDown = now
-		}
 		if e.Name != string(fsm.EventProbeFailed) && e.Name != string(fsm.EventProbeOK) || l.Displayed() != e.NewLink.Displayed() {
 			l.since = now
 		}

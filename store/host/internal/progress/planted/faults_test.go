@@ -76,5 +76,6 @@ var faults = []fault{
 	{"a Fetch that fails is hidden", []edit{{inHost, "observations.alarmsAmong", `
 		failures = slices.DeleteFunc(failures, func(f scheduler.Failure) bool { return f.What == "fetch" })`}}},
 	{"a link that is down is hidden", []edit{{inHost, "errorOfLink", "return nil"}}},
+	{"Options.Changed misses the end of a verb", []edit{{inStore, "Cluster.announce", `if a.event == "drained" { return }`}}},
 	{"FAILED topics are hidden", []edit{{inHost, "failedTopics.count", "return 0"}}},
 }
