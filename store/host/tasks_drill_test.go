@@ -107,6 +107,7 @@ func TestAFailoverAfterARestartSkipsNoRecordOfADrill(t *testing.T) {
 		goesOn  step = func(east, _ *broker) { east.commit("g", "a", 5) }
 		rewinds step = func(east, _ *broker) { east.commit("g", "a", 1) }
 		undoes  step = func(_, west *broker) { west.commit("g", "a", 2) }
+		deletes step = func(_, west *broker) { west.with(func() { clear(west.Named("a").Offsets) }) }
 		pause   step = func(_, west *broker) { west.alter(link.Pause, "a") }
 		promote step = func(_, west *broker) { west.alter(link.Promote, "a") }
 		exclude step = func(_, west *broker) { west.excludeGroup("g") }
@@ -125,6 +126,7 @@ func TestAFailoverAfterARestartSkipsNoRecordOfADrill(t *testing.T) {
 		"the source is rewound while it runs":     {before: []step{joins, reads, rewinds}, after: []step{stops}, want: 1},
 		"it stops after the source has gone on":   {before: []step{joins, goesOn, reads, stops}, want: 5},
 		"it follows the source again":             {before: []step{reads, undoes, goesOn}, want: 5},
+		"it is deleted in the outage":             {before: []step{reads}, after: []step{deletes}, want: 3},
 		"it is rewound in the outage":             {before: []step{reads}, after: []step{undoes}, want: 2},
 		"it is excluded before the outage":        {before: []step{reads, exclude}, want: 8},
 		"it is excluded just before the failover": {before: []step{reads}, after: []step{exclude}, want: 8},

@@ -87,9 +87,9 @@ func (g *pastGroup) updateMark(here Destination, local map[position]Commit) {
 	}
 }
 
-// lowerToMark returns the commits that give a stopped group the offsets of its mark, where it is further here. It omits the
-// partitions for which this process has read the source.
-func (r *Rules) lowerToMark(g *pastGroup, here Destination, local map[position]Commit) (commits []Commit) {
+// backToMark returns the commits that give a stopped group the offsets of its mark, where it is further here or has lost its
+// offset. It omits the partitions for which this process has read the source.
+func (r *Rules) backToMark(g *pastGroup, here Destination, local map[position]Commit) (commits []Commit) {
 	if g.mark == nil {
 		return nil
 	}
@@ -99,7 +99,7 @@ func (r *Rules) lowerToMark(g *pastGroup, here Destination, local map[position]C
 		if wasRead || !selected || here.Active(c.Group) {
 			continue
 		}
-		if current := local[position{c.Group, partition}]; current.Offset > c.Offset {
+		if current, has := local[position{c.Group, partition}]; !has || current.Offset > c.Offset {
 			c.Kind = current.Kind
 			commits = append(commits, c)
 		}
