@@ -102,6 +102,22 @@ func (p *partition) skipTo(end int64) {
 	}
 }
 
+// offsetAt returns the offset of the first record that is not older than t, or else the end. The start can lie within a batch.
+func (p *partition) offsetAt(t time.Time) (int64, error) {
+	for _, e := range p.entries {
+		records, err := e.Records()
+		if err != nil {
+			return 0, err
+		}
+		for _, r := range records {
+			if r.Offset >= p.start && !r.Timestamp.Before(t) {
+				return r.Offset, nil
+			}
+		}
+	}
+	return p.end, nil
+}
+
 // trim removes the records below an offset.
 func (p *partition) trim(start int64) {
 	p.skipTo(start)

@@ -147,13 +147,6 @@ func (c *calls) allow() {
 	})
 }
 
-func (r *recorder) Fetch(ctx context.Context, job *host.Job) error {
-	if r.callsOf(job.Mirror.Topic).isSkipped(job, job.Waker) {
-		return nil
-	}
-	return r.fetch(ctx, job)
-}
-
 // isSkipped notes a call of Fetch, and reports whether it is to be skipped. If so, allow calls the result of waker.
 func (c *calls) isSkipped(job *host.Job, waker func() func()) bool {
 	c.mu.Lock()
