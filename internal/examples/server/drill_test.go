@@ -149,7 +149,9 @@ func TestADrillLeavesNoTrace(t *testing.T) {
 		d.step("4")
 		d.step("5")
 		d.wantHealth("is further here than on the source")
-		d.check(d.clusters["west"].log.WithPartition("bills", 0, func(p *memlog.Partition) { delete(p.Commits, "shop") })) // step 6
+		for _, topic := range []string{"orders", "bills"} { // step 6
+			d.check(d.clusters["west"].log.WithPartition(topic, 0, func(p *memlog.Partition) { delete(p.Commits, "shop") }))
+		}
 		time.Sleep(time.Minute)
 		answers := d.step("7")
 		if !strings.Contains(answers, `"mirror_status":"ACTIVE"`) || !strings.Contains(answers, `"lag":0`) || strings.Contains(answers, "IN_ERROR") {
