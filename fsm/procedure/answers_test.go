@@ -23,6 +23,7 @@ func TestAnOddCountIsNoConsent(t *testing.T) {
 		"absent":                   {count, `"other":0`, "loss-unknown", false},
 		"negative":                 {count, `"messages_truncated":-1`, "loss-unknown", false},
 		"too large to add":         {count, `"messages_truncated":9223372036854775807`, "loss-unknown", false},
+		"a negative part":          {total, `"messages_truncated":1,"partition_level_truncation_data":[{"messages_truncated":-2},`, "loss-unknown", false},
 		"a partition is omitted":   {total + `\{.*?\},`, `"partition_level_truncation_data":[`, "loss-unknown", false},
 		"a total below a part":     {total, `"messages_truncated":0,"partition_level_truncation_data":[{"messages_truncated":1001},`, "loses-records", false},
 		"a code without a message": {`"error_code":null`, `"error_code":50003`, "no-answer", true},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm/procedure"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -69,6 +70,9 @@ func TestLinksMoveTogetherAlthoughAnyCallFails(t *testing.T) {
 	for _, kind := range []procedure.Kind{procedure.SwitchOver, procedure.Migration} {
 		for _, mishap := range []string{"fails", "kills", "kills after its effect"} {
 			for at, calls := 1, 1; at <= calls; at++ {
+				if !testsize.Includes(at-1, 7) {
+					continue
+				}
 				g := newGroup(t)
 				g.w.SetFetchMax(20)
 				g.w.Produce(east, "p0", 100) // so pay is slower
@@ -128,5 +132,37 @@ func TestAGroupNeedsDifferentLinks(t *testing.T) {
 		if done || len(waits) != 1 || waits[0].Code != "invalid" {
 			t.Errorf("%s: got %t and %v, want the code invalid", name, done, waits)
 		}
+	}
+}
+
+func TestNoLinkGoesAheadOfOneWhoseCallFails(t *testing.T) {
+	for name, c := range map[string]struct {
+		steps   int
+		call    string
+		skip    int
+		effects []string
+	}{
+		"no stop before each save":       {0, "save", 3, nil}, // Begin saves too
+		"no verb before each stop":       {0, "stop", 1, []string{"stop t0 on east"}},
+		"no start before each is listed": {4, "GET /clusters/west/links/pay", 0, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGroup(t)
+			g.w.SetFetchMax(20)
+			g.w.Produce(east, "p0", 500)
+			for range c.steps {
+				g.step(procedure.SwitchOver)
+			}
+			g.effects = nil
+			calls := 0
+			g.failIf(func(call string) bool {
+				if call == c.call {
+					calls++
+				}
+				return call == c.call && calls > c.skip
+			})
+			g.step(procedure.SwitchOver)
+			g.wantEffects(c.effects...)
+		})
 	}
 }

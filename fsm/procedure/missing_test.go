@@ -1,6 +1,7 @@
 package procedure_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -82,7 +83,7 @@ func TestATopicIsJudgedWhenItsStatusIsFirstSeen(t *testing.T) {
 		"UNKNOWN":               func(r *rig) { r.replace("/mirrors", `"STOPPED"`, `"UNKNOWN"`) },
 		"UNKNOWN, with no time": func(r *rig) { r.replace("/mirrors", `"STOPPED",[^{}]*"state_time_ms":\d+`, `"UNKNOWN"`) },
 		"UNKNOWN, with its own time": func(r *rig) {
-			r.replace("/mirrors", `"STOPPED",[^{}]*"state_time_ms":\d+`, `"UNKNOWN","state_time_ms":5`)
+			r.replace("/mirrors", `"STOPPED",[^{}]*"state_time_ms":\d+`, fmt.Sprint(`"UNKNOWN","state_time_ms":`, r.w.Now().UnixMilli()))
 		},
 	}
 	for name, hideStatus := range hide {
@@ -121,6 +122,17 @@ func TestAnUnknownStatusHoldsUpNoRequestOfAFailover(t *testing.T) {
 	r.replace("/mirrors", `"ACTIVE"`, `"UNKNOWN"`)
 	r.do(procedure.Failover, east)
 	r.wantTopic("t0", west, fsm.Regular, link.MirrorStopped)
+}
+
+func TestAFailoverKnowsItsOwnStopOfATopicThatWasUnknown(t *testing.T) {
+	r := newRig(t, 1)
+	r.replace("/mirrors", `"(ACTIVE|STOPPED)"`, `"UNKNOWN"`)
+	r.begin(specOf(procedure.Failover, east))
+	r.run(3)
+	r.edit = nil
+	r.pass(time.Hour)
+	r.revise(procedure.Failover)
+	r.finish()
 }
 
 func TestAnUnknownStatusAfterAFailoverOnlyDelays(t *testing.T) {

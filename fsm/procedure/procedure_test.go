@@ -56,6 +56,9 @@ func TestWrongCallsAreRejected(t *testing.T) {
 		"Step of the zero Procedure":      ofZero[0],
 		"Revise to the other direction":   r.p.Revise(ctx, r, specOf(procedure.SwitchOver, west), r.w.Now()),
 		"Revise to another planned kind":  r.p.Revise(ctx, r, specOf(procedure.Migration, east), r.w.Now()),
+		"Revise to another link":          r.p.Revise(ctx, r, procedure.Spec{Kind: procedure.Failover, Link: "x", From: east, To: west, AllTopics: true}, r.w.Now()),
+		"Revise to another To":            r.p.Revise(ctx, r, procedure.Spec{Kind: procedure.Failover, Link: "dr", From: east, To: "x", AllTopics: true}, r.w.Now()),
+		"GiveUp without a time":           r.p.GiveUp(ctx, r, time.Time{}),
 		"AcceptLoss outside a failback":   r.p.AcceptLoss("t0", 1),
 		"AcceptAsIs without such a wait":  r.p.AcceptAsIs("t0"),
 		"AcceptAsIs for an unknown topic": r.p.AcceptAsIs("x"),
@@ -65,6 +68,11 @@ func TestWrongCallsAreRejected(t *testing.T) {
 	errs["GiveUp when done"] = r.p.GiveUp(ctx, r, r.w.Now())
 	r.begin(specOf(procedure.Failover, west))
 	errs["GiveUp of a failover"] = r.p.GiveUp(ctx, r, r.w.Now())
+	r.finish()
+	r.begin(specOf(procedure.Restore, east))
+	errs["AcceptLoss for an unknown topic"] = r.p.AcceptLoss("x", 1)
+	errs["AcceptLoss below 0"] = r.p.AcceptLoss("t0", -1)
+	errs["AcceptAsIs in a restore"] = r.p.AcceptAsIs("t0")
 
 	for name, err := range errs {
 		if codeOf(err) != "invalid" {
@@ -76,7 +84,11 @@ func TestWrongCallsAreRejected(t *testing.T) {
 func TestOnlyNamedTopicsMove(t *testing.T) {
 	r, spec := newRig(t, 3), specOf(procedure.SwitchOver, east)
 	spec.AllTopics, spec.Topics, spec.MaxLag, spec.IgnoreOffsets = false, []string{"t0", "t2"}, 7, true
-	r.begin(spec)
+	unsorted := spec
+	unsorted.Topics = []string{"t2", "t0", "t2"}
+	if r.begin(unsorted); !reflect.DeepEqual(r.p.Spec(), spec) {
+		t.Errorf("the Spec is %+v, want %+v", r.p.Spec(), spec)
+	}
 	if r.restart(); !reflect.DeepEqual(r.p.Spec(), spec) {
 		t.Errorf("the loaded Spec is %+v, want %+v", r.p.Spec(), spec)
 	}
@@ -266,4 +278,80 @@ func TestReviseDropsATopic(t *testing.T) {
 	r.must(r.p.Revise(t.Context(), r, spec, r.w.Now()))
 	r.finish()
 	r.wantTopic("t0", west, link.MirrorActive, link.MirrorStopped)
+}
+
+func TestAWaitSaysWhyATopicIsBehind(t *testing.T) {
+	for name, lag := range map[string]string{"a high lag": "10001", "an unknown lag": "null"} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, 1, prefixed...)
+			r.begin(specOf(procedure.Migration, east))
+			r.replace("/mirrors", `"lag":0`, `"lag":`+lag)
+			editLag := r.edit
+			r.edit = func(path string, status int, answer []byte) (int, []byte) {
+				if strings.Contains(path, "/west/links/dr/mirrors/e.t0?") {
+					return 200, []byte(`{"mirror_state_transition_errors":[{"error_code":"INTERNAL_ERROR","error_message":"no disk"}]}`)
+				}
+				return editLag(path, status, answer)
+			}
+			r.wantWait("stalled", false)
+			if text := r.waits[0].Text; !strings.HasSuffix(text, ": INTERNAL_ERROR: no disk") || strings.Count(text, "disk") != 1 {
+				t.Errorf("the wait says %q", text)
+			}
+		})
+	}
+}
+
+func TestTopicsThatAreNotAskedAreNotStalledIfOneThatIsAskedAdvances(t *testing.T) {
+	r := newRig(t, 11)
+	r.begin(specOf(procedure.Migration, east))
+	r.replace("/mirrors", `"lag":0`, `"lag":10001`)
+	if r.step(); len(r.waits) != 11 || slices.ContainsFunc(r.waits, func(w procedure.Wait) bool { return w.Code != "lag" }) {
+		t.Errorf("the waits are %v, want 11 with the code lag", r.waits)
+	}
+}
+
+func TestAStalledTopicShowsInTheFirstStepAfterLoad(t *testing.T) {
+	r := newRig(t, 1, offsetSync...)
+	r.w.SetGroupActive(east, "app-t0", true)
+	r.begin(specOf(procedure.SwitchOver, east))
+	r.run(8)
+	r.restart()
+	r.step()
+	r.wantWaits("stalled t0!")
+}
+
+func TestNoApplicationStartsWhileATopicIsOnItsWay(t *testing.T) {
+	r := slowReversal(t, 2)
+	r.wantTopic("t1", "", link.MirrorActive, link.MirrorStopped)
+}
+
+// Its consumers hold it up.
+func TestAReversalThatSomebodyElseHasBegunGetsItsStop(t *testing.T) {
+	r := newRig(t, 1, offsetSync...)
+	r.w.SetGroupActive(east, "app-t0", true)
+	r.w.Alter(west, "dr", "t0", link.ReverseAndStart)
+	r.pass(period)
+	r.w.SetLinkConfig(west, "dr", "consumer.offset.group.filters", groupFilters("app-t0")) // too late for a check
+	r.begin(specOf(procedure.SwitchOver, east))
+	r.step()
+	r.wantEffects("stop t0 on east")
+}
+
+func TestARestoreSelectsOnlyTheStoppedTopicsOfFrom(t *testing.T) {
+	r := newRig(t, 2)
+	r.w.Alter(west, "dr", "t0", link.Failover)
+	r.pass(period)
+	r.begin(specOf(procedure.Restore, west))
+	r.wantRows("t0 t0 on-from STOPPED/ lag -1 loss -1")
+
+	r.w.Alter(west, "dr", "t1", link.Failover)
+	r.pass(period)
+	r.step()
+	r.wantWaits("loses-records t0!", "loses-records t1!")
+}
+
+func TestALinkThatListsNoModeIsLeftToTheDryRun(t *testing.T) {
+	r := newRig(t, 1)
+	r.replace("/configs", `"link.mode"`, `"other"`)
+	r.do(procedure.SwitchOver, east)
 }

@@ -201,3 +201,33 @@ func TestAnOpenLossHoldsUpTheRestoresOfAGroup(t *testing.T) {
 	g.step(procedure.Restore)
 	g.wantEffects("stop t0 on east", "truncate-and-restore[t0]", "stop p0 on east", "truncate-and-restore[p0]")
 }
+
+func TestALossThatFallsWithinTheConsentNeedsNoNewOne(t *testing.T) {
+	r := drill(t)
+	r.begin(specOf(procedure.Restore, west))
+	r.must(r.p.AcceptLoss("t0", 7))
+	r.replace("validate_only", `"messages_truncated":7`, `"messages_truncated":8`)
+	r.step()
+	r.edit = nil
+	r.fail("include_partition_level_truncation_data=true")
+	r.step()
+	r.wantWaits("no-answer")
+
+	r.intercept = nil
+	r.step()
+	r.wantWaits("working t0")
+	r.step()
+	r.wantEffects("stop t0 on east", "stop t1 on east", "truncate-and-restore[t0 t1]")
+}
+
+// Its applications are stopped on To already.
+func TestARestoreThatHasCalledStopGoesOnBesideANewLoss(t *testing.T) {
+	r := drill(t)
+	r.begin(namedSpec(procedure.Restore, west, "t1"))
+	r.fail(":truncate-and-restore")
+	r.step()
+	r.intercept, r.effects = nil, nil
+	r.must(r.p.Revise(t.Context(), r, specOf(procedure.Restore, west), r.w.Now()))
+	r.step()
+	r.wantEffects("truncate-and-restore[t1]")
+}
