@@ -18,7 +18,7 @@ const (
 
 // skipsCopy reports a Drain or a Synchronize as done, if a condition holds.
 func skipsCopy(condition string) edit {
-	return edit{inHost, "duty.drain", "if " + condition + " { return d.localEnds(ctx) }"}
+	return edit{inHost, "duty.drain", "if " + condition + " { local, err := d.host.server.Topic(ctx, d.Topic); return local.EndOffsets, err }"}
 }
 
 var faults = []fault{
