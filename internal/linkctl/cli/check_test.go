@@ -229,3 +229,22 @@ func TestCheckFailsOnlyForWhatWouldDoHarmOnAnyServer(t *testing.T) {
 		}
 	}
 }
+
+func TestATemplateForEnvsubstFailsOnlyIfItsResultWould(t *testing.T) {
+	const template = `apiVersion: platform.confluent.io/v1beta1
+kind: ClusterLink
+metadata: { name: ${LINK} }
+spec:
+  destinationKafkaCluster:
+    kafkaRestClassRef: { name: default }
+  sourceKafkaCluster:
+    bootstrapEndpoint: east.example.com:9092
+`
+	if code, stdout, _ := callWith(template, "check", "-"); code != 0 || !strings.Contains(stdout, "the file is a template") {
+		t.Errorf("the template has the exit code %d:\n%s", code, stdout)
+	}
+	broken := strings.Replace(template, "default }", "default", 1)
+	if code, stdout, _ := callWith(broken, "check", "-"); code != exitInvalid || !strings.Contains(stdout, "malformed-yaml") {
+		t.Errorf("the template without a brace has the exit code %d:\n%s", code, stdout)
+	}
+}

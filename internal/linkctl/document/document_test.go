@@ -63,6 +63,12 @@ func TestParseYAML(t *testing.T) {
 		{"\u00a0a: 1\n", "@0 \u00a0a@0=1@5 !unknown-field@0"},
 		{"a\u200b: 1\n", "@0 a\u200b@0=1@6 !unknown-field@0"},
 		{"a: {{ .Values.b }}\n", "!defined-elsewhere@3"},
+		{"a: ${B}\n", "@0 a@0=${B}@3"},
+		{"a: { b: ${C} }\n", "!defined-elsewhere@8"},
+		{"a: [${B:-x}, ${C}-d]\r\n", "!defined-elsewhere@4"},
+		{"a:\n  b: 1\n  ${MORE}\n  c: 2\n${REST}\n", "!defined-elsewhere@12"},
+		{"a: { b: ${C} }\nd: [e}\n", "!malformed-yaml@20"},
+		{"a: ${B}\nd: [e}\n", "!malformed-yaml@13"},
 		{"&a [*a]\n", "!malformed-yaml@4"},
 	} {
 		aliased := 0

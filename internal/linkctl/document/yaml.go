@@ -107,16 +107,12 @@ func ParseYAML(aliased *int, part YAMLPart) (*Node, []link.Finding, *link.Findin
 	if n := len(part.Text); n > MaxYAMLBytes {
 		return nil, nil, y.malformed(codes.MalformedTooLong, 0, fmt.Sprintf("the YAML document has %d bytes, at most %d are read", n, MaxYAMLBytes))
 	}
-	var doc yaml.Node
-	loader, err := yaml.NewLoader(bytes.NewReader(part.Text))
-	if err == nil {
-		err = loader.Load(&doc)
-	}
+	doc, err := loadYAML(part.Text)
 	switch {
 	case errors.Is(err, io.EOF):
 		return nil, nil, nil
 	case err != nil:
-		y.err = y.syntax(err)
+		y.err = y.syntaxOrVariables(err)
 	}
 	var n *Node
 	if y.err == nil {
@@ -127,11 +123,52 @@ func ParseYAML(aliased *int, part YAMLPart) (*Node, []link.Finding, *link.Findin
 	}
 
 	if at := bareTemplate.FindSubmatchIndex(part.Text); at != nil { // it may be valid after a tool has filled it in
-		y.err = y.malformed(codes.Elsewhere, at[2], "the file is a template, which becomes YAML only when a tool fills it in, so it was not read")
-		y.err.Pointer = link.ConfigsPointer
-		y.err.Cure = "Render it first, for example with helm template, and check the result."
+		y.err = y.template(at[2], "helm template")
 	}
 	return n, y.repeated, y.err
+}
+
+func loadYAML(text []byte) (*yaml.Node, error) {
+	loader, err := yaml.NewLoader(bytes.NewReader(text))
+	if err != nil {
+		return nil, err
+	}
+	var doc yaml.Node
+	return &doc, loader.Load(&doc)
+}
+
+// template returns the finding about a document that a tool must fill in.
+func (y *yamlReader) template(at int, tool string) *link.Finding {
+	f := y.malformed(codes.Elsewhere, at, "the file is a template, which becomes YAML only when a tool fills it in, so it was not read")
+	f.Pointer = link.ConfigsPointer
+	f.Cure = "Render it first, for example with " + tool + ", and check the result."
+	return f
+}
+
+var (
+	// variable matches ${NAME}, also with a default, as envsubst and Flux fill it in.
+	variable = regexp.MustCompile(`\$\{[A-Za-z_]\w*(?::?[-=][^{}\r\n]*)?\}`)
+	// lineOfVariable matches a line that is only a variable, which may stand for any number of lines.
+	lineOfVariable = regexp.MustCompile(`(?m)^[ \t]*` + variable.String() + `[ \t]*\r?$`)
+)
+
+// syntaxOrVariables returns the finding about a document that can't be parsed. It is a template if it parses once its
+// variables are filled in. Otherwise the finding is about the error that remains.
+func (y *yamlReader) syntaxOrVariables(err error) *link.Finding {
+	first := variable.FindIndex(y.part.Text)
+	if first == nil {
+		return y.syntax(err)
+	}
+
+	// Each value has as many characters as its variable, so the parser's positions fit the file.
+	fillWith := func(char string) func([]byte) []byte {
+		return func(match []byte) []byte { return bytes.Repeat([]byte(char), utf8.RuneCount(match)) }
+	}
+	filled := variable.ReplaceAllFunc(lineOfVariable.ReplaceAllFunc(y.part.Text, fillWith(" ")), fillWith("x"))
+	if _, err := loadYAML(filled); err != nil && !errors.Is(err, io.EOF) {
+		return y.syntax(err)
+	}
+	return y.template(first[0], "envsubst")
 }
 
 func (y *yamlReader) malformed(code link.Code, at int, detail string) *link.Finding {
