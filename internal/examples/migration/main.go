@@ -6,6 +6,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -77,11 +78,17 @@ func readRequest(file string) (*link.CreateRequest, error) {
 		return link.NewCreateRequest(), nil
 	}
 
-	// Read the file as Kafka's tools do. A value such as ${file:…} is the link's to resolve.
-	loader := properties.Loader{Encoding: properties.ISO_8859_1, DisableExpansion: true}
-	configs, err := loader.LoadFile(file)
+	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
+	}
+
+	// Read the file as Kafka's tools do. A value such as ${file:…} is the link's to resolve. The library does not continue a
+	// line that ends in CR LF.
+	loader := properties.Loader{Encoding: properties.ISO_8859_1, DisableExpansion: true}
+	configs, err := loader.LoadBytes(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	var pairs []string
 	for _, name := range configs.Keys() {

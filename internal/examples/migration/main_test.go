@@ -254,3 +254,24 @@ func TestConfigFileIsReadLikeJavaDoes(t *testing.T) {
 		}
 	}
 }
+
+func TestALineIsContinuedWhateverEndsIt(t *testing.T) {
+	const text = "sasl.jaas.config=PlainLoginModule required \\\n  username=\"alice\" \\\n  password=\"not-a-secret\";\n"
+	for name, end := range map[string]string{"LF": "\n", "CR LF": "\r\n", "CR": "\r"} {
+		t.Run(name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "link.properties")
+			if err := os.WriteFile(file, []byte(strings.ReplaceAll(text, "\n", end)), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			request, err := readRequest(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			const want = `PlainLoginModule required username="alice" password="not-a-secret";`
+			if got, _ := request.Value("sasl.jaas.config"); got != want || len(request.Configs) != 1 {
+				t.Errorf("the file has %d configs, and sasl.jaas.config is %q; want only that, with %q", len(request.Configs), got, want)
+			}
+		})
+	}
+}
