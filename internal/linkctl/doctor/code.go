@@ -96,6 +96,11 @@ func cureOf(of, code, message string) string {
 		return "Request a failover of the topic, which withdraws the restore and cuts nothing. " + cureNoRestore
 	case of == ofTask && isCutOffReversal(message):
 		return cureReversal
+	case of == ofTask && isAboutGroupAhead(message):
+		return "If the group has moved to this cluster, exclude it in consumer.offset.group.filters. " +
+			"If it has run here in a drill, or was rewound on the source, delete or rewind its offsets here."
+	case of == ofTask && isAboutHeldACLs(message):
+		return "If the clients have moved to this cluster, set acl.sync.enable=false, and manage the ACLs here. Otherwise make the ACLs of both clusters equal."
 	case code == string(link.TaskUnknownTopicOrPartition) && strings.Contains(message, "no leader"):
 		where := cmp.Or(leaderlessCluster.FindStringSubmatch(message)[1], "; it may be on either cluster")
 		return "Bring the brokers of that partition back" + where + ". The topic then goes on by itself."
@@ -104,6 +109,16 @@ func cureOf(of, code, message string) string {
 		return codes[i].Cure
 	}
 	return cureOfGroupInUse(message)
+}
+
+// isAboutGroupAhead reports whether a server of this library leaves a group alone, whose consumers may have stopped.
+func isAboutGroupAhead(message string) bool {
+	return strings.Contains(message, "further here than on the source")
+}
+
+// isAboutHeldACLs reports whether a server of this library holds changes of ACLs back, because no mirror topic copies.
+func isAboutHeldACLs(message string) bool {
+	return strings.Contains(message, "while no mirror topic was copied")
 }
 
 // groupOnOtherCluster matches the words by which a reason places a group's consumers or its transaction on the other cluster.
@@ -128,7 +143,7 @@ func cureOfGroupInUse(message string) string {
 }
 
 func isGroupInUseHere(e link.LinkTaskError) bool {
-	return e.ErrorCode == link.TaskConsumerGroupInUse && !groupOnOtherCluster.MatchString(e.ErrorMessage)
+	return e.ErrorCode == link.TaskConsumerGroupInUse && !groupOnOtherCluster.MatchString(e.ErrorMessage) && !isAboutGroupAhead(e.ErrorMessage)
 }
 
 // cureMovedGroup precedes the advice to stop consumers.
@@ -152,7 +167,7 @@ var vague = []link.TaskErrorCode{link.TaskErrorUnknown, link.TaskInternalError, 
 // else of the first error that has a hint.
 func cureOfAll(errors []link.LinkTaskError) (cure string) {
 	for _, e := range errors {
-		if !slices.Contains(vague, e.ErrorCode) || isDiverged(e.ErrorMessage) {
+		if !slices.Contains(vague, e.ErrorCode) || isDiverged(e.ErrorMessage) || isAboutGroupAhead(e.ErrorMessage) {
 			cure = cmp.Or(cure, cureOfReason(e))
 		}
 	}

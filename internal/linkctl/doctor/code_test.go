@@ -81,3 +81,29 @@ func TestGroupInUse(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestHintsForWhatAServerHoldsBack(t *testing.T) {
+	const (
+		ahead = "Consumer group 'g' is further here than on the source, in topic 'a'."
+		held  = "the ACLs have differed while no mirror topic was copied; the task only removes ALLOWs"
+	)
+	ofTask := func(code, message string) string {
+		return `[{"link_name":"dr","cluster_link_id":"x","link_state":"ACTIVE","tasks":[{"task_name":"AclSync","state":"IN_ERROR","errors":[` +
+			`{"error_code":"` + code + `","error_message":"` + message + `"}]}]}]`
+	}
+	const promoted = `[{"link_name":"dr","mirror_topic_name":"a","mirror_status":"PENDING_STOPPED","mirror_state_transition_errors":[` +
+		`{"error_code":"CONSUMER_GROUP_IN_USE_ERROR","error_message":"` + ahead + `"}]}]`
+
+	for name, c := range map[string]struct{ listing, want string }{
+		"a group holds up a promotion": {promoted, "delete or rewind its offsets here"},
+		"a group fails the task":       {ofTask("INVALID_REQUEST_ERROR", ahead), "delete or rewind its offsets here"},
+		"ACLs":                         {ofTask("UNKNOWN_TOPIC_OR_PARTITION_ERROR", held), "set acl.sync.enable=false"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := strings.Join(examine(t, c.listing), "\n")
+			if !strings.Contains(got, c.want) || strings.Contains(got, "Stop the consumers") || strings.Contains(got, "is set back") {
+				t.Errorf("the findings are %q, want only the hint with %q", got, c.want)
+			}
+		})
+	}
+}

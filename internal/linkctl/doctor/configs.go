@@ -427,6 +427,7 @@ func (p *planner) planCreation(item *reader.Item) bool {
 	}
 	p.steps = append(p.steps, step)
 	p.reportMissingSettings(item)
+	p.warnOfLateInbound(item)
 	if item.Context().Planned && connectsWithoutLogin(item.Request) {
 		p.add(codeNotApplied, validate.SeverityWarning, item.Name, "",
 			"the link is created without a login: its resource has no credentials, and the input does not show whether its provider uses OAuth",

@@ -85,6 +85,8 @@ const (
 	codeWhichOutage     link.Code = "plan-outage-unclear"
 	codeLinkWithoutID   link.Code = "plan-lacks-link-id"
 	codeNoWay           link.Code = "plan-has-no-way"
+	codeBrokenHalf      link.Code = "plan-has-broken-half"
+	codeLateInbound     link.Code = "plan-inbound-comes-second"
 	codeLosesRecords    link.Code = "plan-loses-records"
 	codeFailoverUnasked link.Code = "plan-failover-not-asked"
 	codeUnscriptable    link.Code = "plan-name-breaks-script"
@@ -129,6 +131,8 @@ var findingCodes = []Code{
 	{string(codeWhichOutage), ofFinding, "it is unknown whether a link can reach the other cluster", "If it can't, add --unreachable=LINK.", ownRule},
 	{string(codeLinkWithoutID), ofFinding, "no listing has the id of a link, so a script recognizes the cluster only by its topics", "Add the list of links to the listings.", ownRule},
 	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
+	{string(codeBrokenHalf), ofFinding, "a topic is not reversed, because the half on the other cluster is paused, unavailable or failed", "Resume or repair that half, list both clusters, and plan again.", "KCP2 linkhealth_e2e_test.go"},
+	{string(codeLateInbound), ofFinding, "a plan creates an INBOUND half, although its OUTBOUND half exists", cureLateInbound, ownRule},
 	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
 	{string(codeFailoverUnasked), ofFinding, "only a failover makes a topic writable now, and nobody has asked for one", "To fail over, add --unreachable=LINK. To wait for the link and promote, add --no-failover.", ownRule},
 	{string(codeUnscriptable), ofFinding, "a script could not find the name of a link in the output of its tool", cureUnscriptable, ownRule},

@@ -3,6 +3,9 @@ package doctor_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/doctor"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 )
 
 func TestHintForAnInboundHalf(t *testing.T) {
@@ -50,6 +53,35 @@ func TestHintForAnInboundHalf(t *testing.T) {
 			}
 			if !strings.Contains(got, "--goal writable") {
 				t.Errorf("%q offers no failover", got)
+			}
+		})
+	}
+}
+
+func TestPlanWarnsOfAnInboundHalfThatComesSecond(t *testing.T) {
+	const (
+		inbound  = `{"name":"connection.mode","value":"INBOUND"}`
+		outbound = `{"name":"bootstrap.servers","value":"east.example.com:9092"}`
+		creation = "west create the link"
+	)
+	half := func(name, remote string) string {
+		return `[{"link_name":"` + name + `","cluster_link_id":"eEBkTffYSESld6EO898x3w","destination_cluster_id":"` + remote + `","link_state":"ACTIVE"}]`
+	}
+	for name, c := range map[string]struct{ config, source, onEast, want string }{
+		"beside its other half":         {inbound, "east", half("dr", "west"), creation + "; plan-inbound-comes-second"},
+		"first":                         {inbound, "east", `[]`, creation},
+		"beside another link":           {inbound, "east", half("backup", "west"), creation},
+		"beside a link to a third":      {inbound, "east", half("dr", "north"), creation},
+		"for a third cluster":           {inbound, "north", half("dr", "west"), creation},
+		"an OUTBOUND half comes second": {outbound, "east", half("dr", "west"), creation},
+	} {
+		t.Run(name, func(t *testing.T) {
+			west, east := listed(t, `[]`), listed(t, c.onEast)
+			west.LocalCluster, east.LocalCluster = "west", "east"
+			wanted := `{"link_name":"dr","request":{"source_cluster_id":"` + c.source + `","configs":[` + c.config + `]}}`
+			files := []*reader.File{reader.ReadFile("dr.json", []byte(wanted), reader.JSON)}
+			if got := brief(doctor.Plan(west, files, "", &doctor.Options{Other: east})); got != c.want {
+				t.Errorf("the plan is %q, want %q", got, c.want)
 			}
 		})
 	}

@@ -135,6 +135,8 @@ type planner struct {
 
 	// peers has the mirror topics on the other cluster, by their links and names.
 	peers map[linkTopic]peerTopic
+	// otherHealth has the halves that [Options.Other] shows, by their links.
+	otherHealth map[string]*health
 	// wrongOthers has the links for which [Options.Other] is a listing of the wrong cluster.
 	wrongOthers map[string]bool
 	// clusterIDs is [Options.ClusterIDs], with each key normalized by the function bare.
@@ -196,6 +198,7 @@ func (p *planner) readPeers() {
 		return
 	}
 	p.findWrongOthers()
+	p.otherHealth = healths(newest(p.options.Other))
 
 	for i := range p.options.Other.Mirrors {
 		d := &p.options.Other.Mirrors[i]
@@ -220,6 +223,15 @@ func (p *planner) findWrongOthers() {
 				"Give --other the output of: "+p.otherSite(d.LinkName).listMirrors(d.LinkName))
 		}
 	}
+}
+
+// healthOfOtherHalf returns nil unless a listing shows the other half of a link.
+func (p *planner) healthOfOtherHalf(linkName string) *health {
+	h := p.otherHealth[linkName]
+	if h == nil || !p.isOtherListed(linkName) || h.other.Match(p.cluster) == identity.Different {
+		return nil
+	}
+	return h
 }
 
 // otherHalf returns the other half of a link. If the listing does not name the other cluster, the id of [Options.Other]

@@ -168,7 +168,10 @@ func (p *planner) planTopic(m *mirror) {
 	stops := m.goal == fsm.GoalWritable || m.goal == fsm.GoalSource || m.goal == fsm.Goal(link.MirrorStopped)
 	onlyPaused := pair.LocalLink.Paused && pair.LocalLink.Health == fsm.Healthy
 	// Resume a paused link instead of a failover, which would lose records that the source still has.
-	resumes := onlyPaused && stops && !m.failover && !fsm.Writable(pair.Local.Status)
+	avoidsFailover := stops && !m.failover && !fsm.Writable(pair.Local.Status)
+	// The state machine would reverse first, and resume afterwards. But a reversal needs both halves.
+	awaitsReversal := failsBack && m.goal == fsm.GoalMirror
+	resumes := onlyPaused && (avoidsFailover || awaitsReversal)
 	if resumes {
 		pair.LocalLink.Paused = false
 	}
@@ -177,7 +180,7 @@ func (p *planner) planTopic(m *mirror) {
 		p.reportNoWay(m, err)
 		return
 	}
-	if !p.mayFollow(m, pair.Peer.Status, r) || !p.mayFailOver(m, r) || p.isHeldUp(m, r) {
+	if !p.mayFollow(m, pair.Peer.Status, r) || !p.mayFailOver(m, r) || p.isHeldUp(m, r) || p.reversesOntoBrokenHalf(m, r) {
 		return
 	}
 	p.warnOfDamage(m, r)

@@ -1,10 +1,12 @@
 package doctor
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // DefaultMaxLag is the default of [Options].MaxLag. A healthy link usually copies that many records within seconds.
@@ -31,6 +33,31 @@ func (p *planner) limitLag(s *Step) {
 		s.MaxLag = new(*p.options.MaxLag)
 	}
 	s.Needs = append(s.Needs, "a known lag of at most "+recordCount(s.maxLag())+" in each partition, because nobody can write until the rest is copied")
+}
+
+// reversesOntoBrokenHalf reports whether a route requests a reversal although the other half does not work, and adds a
+// finding if so. The route itself resumes the listed half, or waits for it.
+func (p *planner) reversesOntoBrokenHalf(m *mirror, r *route) bool {
+	reverses := slices.ContainsFunc(r.steps, func(s fsm.PlanStep) bool {
+		return !s.Wait && (s.Event == fsm.EventReverseAndStart || s.Event == fsm.EventReverseAndPause)
+	})
+	other := p.healthOfOtherHalf(m.link)
+	if !reverses || other == nil {
+		return false
+	}
+
+	var cure string
+	switch {
+	case other.state == link.LinkPaused:
+		cure = "Set cluster.link.paused=false on the other cluster."
+	case other.isBroken():
+		cure = "Repair that half: linkctl doctor has hints for the listing of the other cluster."
+	default:
+		return false
+	}
+	p.add(codeBrokenHalf, validate.SeverityError, m.link, m.topic, "not reversed, because a reversal needs both halves, and on the other cluster "+other.why,
+		cure+" Then list both clusters, and plan again. The clients can run meanwhile.")
+	return true
 }
 
 // A reversal keeps both topics read-only and rejects a failover, so no plan ends one whose other cluster has failed.

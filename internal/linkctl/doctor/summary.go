@@ -51,7 +51,7 @@ func newSummary(all []*group, findings []Finding) *summary {
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
 			remarks = append(remarks, f)
-		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeNotApplied, f.Code == codeNextPage:
+		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeNotApplied, f.Code == codeNextPage, f.Code == codeLateInbound:
 			warnings = append(warnings, f)
 		}
 	}
