@@ -199,6 +199,34 @@ func TestFirstStageLeavesMirrorTopicsAlone(t *testing.T) {
 	p.is(west, "dr", "users", link.MirrorActive, 100)
 }
 
+func TestGuideReversesNothingOntoABrokenHalf(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	p.must(g.failover + g.count + g.restore)
+	p.control("settle")
+	check := inlineCommand(t, "for c in lkc-west lkc-east")
+	p.says(check, 0)
+
+	p.control("refuse", "from", east, "to", west, "refused", "true")
+	p.control("step")
+	p.says(strings.TrimPrefix(g.reverse, "set -e"), 1)
+	p.control("refuse", "from", east, "to", west, "refused", "false")
+	p.control("refuse", "from", west, "to", east, "refused", "true")
+	p.control("step")
+	if said, _, _ := p.sh(check); !strings.Contains(said, "AUTHENTICATION_ERROR") {
+		t.Errorf("the check before the stop says %q", said)
+	}
+	p.says(inlineCommand(t, "(confluent kafka link list"), 1, "plan-has-broken-half", "the link is UNAVAILABLE")
+	p.is(east, "dr", "orders", link.MirrorActive, 100)
+	p.is(west, "dr", "orders", link.MirrorStopped, 100)
+}
+
+func TestGuideMigrates(t *testing.T) {
+	p, g := withKafkaLogs(t).withResident(), readBlocks(t)
+	p.produce(east, "orders", 4)
+	p.must(strings.Replace(g.failover, "--unreachable", "--no-failover", 1))
+	p.is(west, "dr", "orders", link.MirrorStopped, 104)
+}
+
 // After a failback, the topics of east are STOPPED, and no longer ordinary ones.
 func TestGuideWorksTwice(t *testing.T) {
 	p, g := withKafkaLogs(t), readBlocks(t)

@@ -137,6 +137,7 @@ func TestTheOutageGuideNoticesEachRejection(t *testing.T) {
 		o.produce("east", "still-writable")
 
 		o.fails(`west="$west-unknown"`+o.failover, "dr-unknown")
+		o.fails(`west="$west-unknown"`+o.reverse, "dr-unknown")
 		o.fails(`west="$east"`+o.failover, "no topics")
 		o.fails(o.failover, "REJECTED orders: ")
 		o.server.Close()
