@@ -6,7 +6,8 @@
 //
 //	next, err := half.Fire(topic, fsm.MirrorEvent{Name: fsm.EventFailover}, fsm.Observation{})
 //
-// A control plane needs only these names. [Using the state machines] shows a whole one.
+// [The package's guide] says what each event needs, and [Writing a control plane] shows a whole program. It needs only
+// these names:
 //
 //   - [Half.Fire] applies an event to a topic, and [Half.FireLink] to the link. Both are pure, and have every protection on.
 //   - [github.com/clusterlink-go/clusterlink/fsm/work] takes each promotion, failover, reversal and restore to its end. It
@@ -58,5 +59,6 @@
 // asks for the state of its peer, and [PeerNews] returns the event that follows from
 // the answer.
 //
-// [Using the state machines]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
+// [The package's guide]: https://github.com/clusterlink-go/clusterlink/blob/main/fsm/README.md#what-each-event-needs
+// [Writing a control plane]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
 package fsm

@@ -21,8 +21,10 @@ const (
 // Known reports whether c is one of the three confidences.
 func (c Confidence) Known() bool { return c == Documented || c == Observed || c == Inferred }
 
-// Source cites the evidence for a row: keys of fsm/SOURCES.md, each with a line or a file
+// Source cites the evidence for a row: keys of [the list of sources], each with a line or a file
 // ("OAS 20541; LAB1"). It is never empty in the tables of this module.
+//
+// [the list of sources]: https://github.com/clusterlink-go/clusterlink/blob/main/fsm/SOURCES.md
 type Source string
 
 // Code is the stable, kebab-case name of a finding, a rule or a rejection, such as

@@ -191,8 +191,9 @@ func drawPlace(t *rapid.T, h History) int {
 // the arguments, or of all four if there are none. A fault that does not last fails the test.
 //
 // Work need not end after such a history. Demand instead that an operator gets a writable topic, by the request that
-// STATES.md of package fsm names under "Ways out". Pass the moves that you add for that through [History.After].
-// To fuzz, use linktest.MakeFuzz.
+// [Ways out] names. Pass the moves that you add for that through [History.After]. To fuzz, use linktest.MakeFuzz.
+//
+// [Ways out]: https://github.com/clusterlink-go/clusterlink/blob/main/fsm/STATES.md#ways-out
 func HistoriesWithLastingFault(faults ...Fault) *rapid.Generator[History] {
 	const movesAfter = 20
 

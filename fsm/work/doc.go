@@ -31,7 +31,7 @@
 // The three interfaces state their contracts in numbered clauses, and package fsm/work/worktest checks your
 // implementations against them.
 //
-// [Using the state machines] shows a whole control plane, and lists the checks that only package store/host makes.
+// [Writing a control plane] shows a whole control plane, and lists the checks that only package store/host makes.
 //
 // # Crashes and late calls
 //
@@ -40,6 +40,6 @@
 // you implement, make late calls harmless: [Database].SaveTopic rejects an outdated revision of a topic, and so do the
 // [Brokers].
 //
-// [Using the state machines]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
+// [Writing a control plane]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/USING.md
 // [the example's loop]: https://github.com/clusterlink-go/clusterlink/blob/main/internal/examples/controlplane/loop.go
 package work

@@ -53,30 +53,35 @@ func TestUnexplained(t *testing.T) {
 // What go doc prints can be read without fsm/SOURCES.md and without the history.
 func TestDocCommentsStandAlone(t *testing.T) {
 	for _, p := range repository(t) {
-		if p.Kind() == tree.Internal || p.Kind() == tree.Command {
-			continue
-		}
-
 		for _, f := range p.Files {
-			exported, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Src, parser.ParseComments|parser.SkipObjectResolution) // a copy, to be filtered
-			if err != nil {
-				t.Fatal(err)
-			}
-			ast.FileExports(exported)
-			ast.Inspect(exported, func(n ast.Node) bool {
-				comment, ok := n.(*ast.CommentGroup)
-				if !ok {
-					return true
-				}
-				text := comment.Text()
+			for _, text := range docComments(t, p, f) {
 				if strings.HasPrefix(p.Path, "fsm/work") {
 					text = peerClause.ReplaceAllString(text, "")
 				}
 				if id := unexplained(text); id != "" {
 					t.Errorf("%s, %s: a doc comment cites %s; say it in words", p.Path, f.Name, id)
 				}
-				return true
-			})
+			}
 		}
 	}
+}
+
+// docComments returns the comments of a file that go doc prints for a user of the library.
+func docComments(t *testing.T, p repoPackage, f *tree.File) (texts []string) {
+	t.Helper()
+	if p.Kind() == tree.Internal || p.Kind() == tree.Command {
+		return nil
+	}
+
+	exported, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Src, parser.ParseComments|parser.SkipObjectResolution) // a copy, to be filtered
+	if err != nil {
+		t.Fatal(err)
+	}
+	ast.FileExports(exported)
+	for node := range ast.Preorder(exported) {
+		if comment, ok := node.(*ast.CommentGroup); ok {
+			texts = append(texts, comment.Text())
+		}
+	}
+	return texts
 }

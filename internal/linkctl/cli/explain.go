@@ -61,7 +61,7 @@ func ruleList(words string) string {
 }
 
 // pairsPage explains the kinds of links, and shows the right halves of each.
-const pairsPage = homepage + "/blob/main/validate/README.md"
+const pairsPage = homepage + "/blob/main/validate/README.md#the-three-kinds-of-links"
 
 // alsoAboutHalves has the rules whose example lacks the other half, or has both halves in one document.
 var alsoAboutHalves = []link.Code{"half-alone", "halves-at-once", "halves-in-wrong-order", "graph-names-apart"}

@@ -11,7 +11,7 @@ import (
 func TestExplainPointsToThePageOnPairs(t *testing.T) {
 	const (
 		page    = "validate/README.md"
-		address = "https://github.com/clusterlink-go/clusterlink/blob/main/" + page + "\n"
+		address = "https://github.com/clusterlink-go/clusterlink/blob/main/" + page + "#the-three-kinds-of-links\n"
 	)
 	if _, err := os.Stat("../../../" + page); err != nil {
 		t.Error(err)

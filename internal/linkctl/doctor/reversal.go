@@ -65,7 +65,8 @@ func (p *planner) reversesOntoBrokenHalf(m *mirror, r *route) bool {
 // cureReversal is also in shell/confluent/accepted.sh.
 const cureReversal = "If the other cluster stays down, give the reversal up: pause the topic, and then fail it over. " +
 	"The source of a reversal rejects the pause. There, the last resort is to delete the link by the REST API with force=true, " +
-	"which makes all its mirror topics ordinary, writable topics. OUTAGE.md of linkctl has the steps."
+	"which makes all its mirror topics ordinary, writable topics. The steps: " +
+	"https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/RECOVERY.md#a-reversal-waits"
 
 func isReversing(s link.MirrorStatus) bool {
 	return s == link.MirrorPendingSynchronize || s == link.MirrorPendingMirror
