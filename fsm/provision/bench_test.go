@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm/provision"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/link/linktest"
 )
 
@@ -15,6 +16,9 @@ func BenchmarkApply(b *testing.B) {
 		for _, topics := range []int{30, 300, 3000} {
 			b.Run(fmt.Sprintf("%s/%d", job, topics), func(b *testing.B) {
 				g := newRig(b, declare(linktest.BidirectionalOutbound, "hunter1"), "east", "west")
+				for _, cluster := range g.clusters { // without a login, which each new Provisioner would send again
+					g.half(cluster).Request = link.NewCreateRequest("link.mode", "BIDIRECTIONAL", "bootstrap.servers", g.other(cluster)+".example.com:9092")
+				}
 				west := g.half("west")
 				west.Topics = nil
 				for i := range topics {
