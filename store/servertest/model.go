@@ -39,9 +39,8 @@ type model struct {
 	stranded             map[offsetAt]stranded
 	// openRemotes has the links that were created without the id of the other cluster. A system may learn it.
 	openRemotes map[thing]bool
-	// hasOpenACLs is set once a system may have refused to copy an ACL. wasActive has the groups that have run.
+	// hasOpenACLs is set once a system may have refused to copy an ACL.
 	hasOpenACLs bool
-	wasActive   map[groupAt]bool
 }
 
 // thing is a link, or a mirror topic of a link.
@@ -58,7 +57,7 @@ func (m *model) Reset(context.Context) error {
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
 		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
-		openRemotes: map[thing]bool{}, wasActive: map[groupAt]bool{}, stranded: map[offsetAt]stranded{},
+		openRemotes: map[thing]bool{}, stranded: map[offsetAt]stranded{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -156,7 +155,7 @@ func (m *model) Settle(ctx context.Context) error {
 		}
 	}
 
-	m.noteMovedGroups()
+	m.noteOpenACLs(ctx) // also before auto-create adds a topic that copies
 	_, err := m.world.Settle(ctx)
 	m.noteStrandedCopies()
 	m.noteOpenACLs(ctx)
