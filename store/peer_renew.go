@@ -26,20 +26,20 @@ func (c *Cluster) renewAttempt(ctx context.Context, l *linkRecord, m *mirrorReco
 	return err == nil, err
 }
 
-// adoptSequence gives a mirror topic the sequence number of its source, which it lacks if its record is older than
+// AdoptSequence gives a mirror topic the sequence number of its source, which it lacks if its record is older than
 // some role changes. Its next stop would seem to be before the source's last one, so a restore would be accepted only
 // in the wrong direction.
-func (c *Cluster) adoptSequence(ctx context.Context, linkName, topic string, sequence uint32, opts *WriteOptions) (m Mirror, err error) {
+func (s hostSeam) AdoptSequence(ctx context.Context, m *Mirror, sequence uint32) (after Mirror, err error) {
 	e := fsm.MirrorEvent{Name: fsm.EventSourceBack, Sequence: sequence}
-	err = c.onTopic(ctx, c.byLinkName(linkName, topic), e, opts, func(a *topicChange) (err error) {
+	err = s.c.onTopic(ctx, s.c.byLinkName(m.Link, m.Topic), e, &WriteOptions{IfRevision: m.Revision}, func(a *topicChange) (err error) {
 		if sequenceTooHigh(a.after.State, sequence) {
-			return remoteInvalid("the remote cluster reports sequence number %d for topic '%s', far above the last known one.", sequence, topic)
+			return remoteInvalid("the remote cluster reports sequence number %d for topic '%s', far above the last known one.", sequence, m.Topic)
 		}
 		a.event.Facts |= fsm.SourceAhead
-		m, err = c.step(ctx, a)
+		after, err = s.c.step(ctx, a)
 		return err
 	})
-	return m, err
+	return after, err
 }
 
 // isOrdinarySourceOf reports whether t is the topic that m mirrors, and belongs to no link.
