@@ -62,7 +62,7 @@ func newCopying(t testing.TB, prepare func(east, west *copying), configs ...stri
 	for _, s := range []*copying{east, west} {
 		s.t, s.backend, s.line = t, memstore.New(nil), &line{to: s.other}
 		s.logs = &fakeplane.Logs{Cluster: s.id}
-		s.log = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: s.callHook}
+		s.log = fakeplane.Stored{Logs: s.logs, Before: s.callHook}
 	}
 	if prepare != nil {
 		prepare(east, west)

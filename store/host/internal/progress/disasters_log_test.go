@@ -19,7 +19,7 @@ const (
 // crashingLog is the log of a server in [TestDisasters]. From a crash until recover, the server changes neither its log nor
 // its store.
 type crashingLog struct {
-	fakeplane.Hooked
+	fakeplane.Stored
 	server        *chainServer
 	events        *eventCounts
 	failsSearches atomic.Bool
@@ -34,7 +34,7 @@ type crashingLog struct {
 
 func newCrashingLog(s *chainServer, events *eventCounts) *crashingLog {
 	l := &crashingLog{server: s, events: events}
-	l.Hooked = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: func(_ context.Context, method, _ string) error {
+	l.Stored = fakeplane.Stored{Logs: s.logs, Before: func(_ context.Context, method, _ string) error {
 		switch {
 		case l.hasCrashed():
 			return errKilled
@@ -91,18 +91,18 @@ func (l *crashingLog) change(do func() error) error {
 }
 
 func (l *crashingLog) SaveState(ctx context.Context, topic string, state []byte) error {
-	return l.change(func() error { return l.Stored.SaveState(ctx, topic, state) })
+	return l.change(func() error { return fakeplane.Stored{Logs: l.Logs}.SaveState(ctx, topic, state) })
 }
 
 func (l *crashingLog) Cut(ctx context.Context, topic string, partition int, end int64) error {
 	if from := l.uncutFrom.Load(); from != nil && partition >= *from {
 		return errInjected
 	}
-	return l.change(func() error { return l.Stored.Cut(ctx, topic, partition, end) })
+	return l.change(func() error { return fakeplane.Stored{Logs: l.Logs}.Cut(ctx, topic, partition, end) })
 }
 
 func (l *crashingLog) Describe(ctx context.Context, topic string) (store.TopicInfo, error) {
-	info, err := l.Hooked.Describe(ctx, topic)
+	info, err := l.Stored.Describe(ctx, topic)
 	if info.Exists {
 		info.Retention = &store.Retention{Millis: int64(disasterRetention / time.Millisecond), Bytes: -1}
 	}

@@ -115,7 +115,7 @@ func newHangs(t *testing.T, seed uint64, events *eventCounts) *hangs {
 	}
 	for _, s := range h.servers() {
 		s.roundTrip = roundTrip
-		s.log = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: func(ctx context.Context, method, topic string) error {
+		s.log = fakeplane.Stored{Logs: s.logs, Before: func(ctx context.Context, method, topic string) error {
 			if one := h.byTopic[topic]; one != nil && one.cluster == s.id && (one.name == "Log." || one.name == "Log."+method) {
 				return h.hold(ctx, one)
 			}

@@ -77,7 +77,7 @@ func newLateCalls(t *testing.T, seed uint64, events *eventCounts) *lateCalls {
 	for _, s := range l.servers() {
 		l.changes[s] = &atomic.Int32{}
 		s.roundTrip, s.offsets = roundTrip, l.offsetsOf(s)
-		s.log = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: func(ctx context.Context, method, _ string) error {
+		s.log = fakeplane.Stored{Logs: s.logs, Before: func(ctx context.Context, method, _ string) error {
 			if p := s.process.Load(); p != nil && ctx != p.ctx { // the call of a producer would outlive its process
 				l.delay(s, method)
 			}

@@ -58,7 +58,7 @@ func newRepairs(t *testing.T, seed uint64, events *eventCounts) *repairs {
 	}
 	for _, s := range r.servers() {
 		s.roundTrip, s.onDrain = roundTrip, r.noteDrain
-		s.log = fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: func(ctx context.Context, _, _ string) error { return sleep.For(ctx, logTime) }}
+		s.log = fakeplane.Stored{Logs: s.logs, Before: func(ctx context.Context, _, _ string) error { return sleep.For(ctx, logTime) }}
 	}
 	return r
 }

@@ -211,7 +211,7 @@ func newCopiers(t *testing.T, s setting) *copiers {
 
 func newServer(at *site) *server {
 	s := &server{site: at, logs: &fakeplane.Logs{Cluster: at.id}}
-	log := fakeplane.Hooked{Stored: fakeplane.Stored{Logs: s.logs}, Before: s.beforeLogCall}
+	log := fakeplane.Stored{Logs: s.logs, Before: s.beforeLogCall}
 	s.Copier = host.NewCopier(log, func(context.Context, *store.Link) (host.Source, error) { return line{s}, nil })
 
 	var err error
