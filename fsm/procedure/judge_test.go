@@ -111,21 +111,28 @@ func TestWhatAStepMakesOfTwoLists(t *testing.T) {
 			"/ PENDING_MIRROR 1":            "(mirror-pending!)",
 			"PENDING_MIRROR 2 / PENDING_STOPPED 2; give up; / ACTIVE 3": "start",
 
-			requested + "/ ACTIVE 1 lag":                                 "reverse-and-start-mirror (working)",
-			requested + "ACTIVE 2 / STOPPED 2":                           "start",
-			requested + "ACTIVE 2 no-lags / STOPPED 2":                   "start (lag-unknown)",
-			requested + "PENDING_MIRROR 2 / STOPPED 2":                   "(working)",
-			requested + "UNKNOWN 2 / STOPPED 2":                          "(unknown-state!)",
-			requested + "SOURCE_UNAVAILABLE 2 / STOPPED 2":               "start (link-down)",
-			requested + "SOURCE_UNAVAILABLE 2 / STOPPED 2 lag":           "(link-down)",
-			"=/ ACTIVE 1; SOURCE_UNAVAILABLE 2 / STOPPED 2":              "(link-down)",
-			"=STOPPED 2 / STOPPED 1; ACTIVE 1 / STOPPED 1":               "(both-writable!)",
-			"=STOPPED 2 / STOPPED 3; ACTIVE 4 / STOPPED 3":               "start",
-			"=ACTIVE 2 / STOPPED 0; ACTIVE 2 / STOPPED 0":                "start",
-			"=STOPPED 2 / PAUSED 1; fail over; / PAUSED 1":               "failover (working)",
-			"=STOPPED 2 / STOPPED 2; fail over; / STOPPED 2":             "(not-restored!)",
-			"=STOPPED 0 / STOPPED 0; fail over; / STOPPED 0":             "(not-restored!)",
-			"=STOPPED 2 / STOPPED 1; =/ PAUSED 3; fail over; / PAUSED 3": "failover (working)",
+			requested + "/ ACTIVE 1 lag":                                  "reverse-and-start-mirror (working)",
+			requested + "ACTIVE 2 / STOPPED 2":                            "start",
+			requested + "ACTIVE 2 no-lags / STOPPED 2":                    "start (lag-unknown)",
+			requested + "PAUSED 2 no-lags / STOPPED 2":                    "start (mirror-paused!)",
+			requested + "give up; =/ STOPPED 2; revise; / STOPPED 3":      "(both-writable!)",
+			requested + "give up; =/ STOPPED 2; revise; / STOPPED 2":      "start",
+			requested + "give up; =/ STOPPED 0; revise; / STOPPED 0":      "start",
+			requested + "give up; =/ PAUSED 2; revise; / STOPPED 2":       "(both-writable!)",
+			"=STOPPED 2 / STOPPED 1; ACTIVE 4 / STOPPED 3":                "start",
+			"=STOPPED 2 / ACTIVE 1; =/ STOPPED 1; fail over; / STOPPED 1": "start",
+			requested + "PENDING_MIRROR 2 / STOPPED 2":                    "(working)",
+			requested + "UNKNOWN 2 / STOPPED 2":                           "(unknown-state!)",
+			requested + "SOURCE_UNAVAILABLE 2 / STOPPED 2":                "start (link-down)",
+			requested + "SOURCE_UNAVAILABLE 2 / STOPPED 2 lag":            "(link-down)",
+			"=/ ACTIVE 1; SOURCE_UNAVAILABLE 2 / STOPPED 2":               "(link-down)",
+			"=STOPPED 2 / STOPPED 1; ACTIVE 1 / STOPPED 1":                "(both-writable!)",
+			"=STOPPED 2 / STOPPED 3; ACTIVE 4 / STOPPED 3":                "start",
+			"=ACTIVE 2 / STOPPED 0; ACTIVE 2 / STOPPED 0":                 "start",
+			"=STOPPED 2 / PAUSED 1; fail over; / PAUSED 1":                "failover (working)",
+			"=STOPPED 2 / STOPPED 2; fail over; / STOPPED 2":              "(not-restored!)",
+			"=STOPPED 0 / STOPPED 0; fail over; / STOPPED 0":              "(not-restored!)",
+			"=STOPPED 2 / STOPPED 1; =/ PAUSED 3; fail over; / PAUSED 3":  "failover (working)",
 
 			requested + "give up; / ACTIVE 1":                                              "pause (working)",
 			requested + "give up; / SOURCE_UNAVAILABLE 1":                                  "pause (working)",
@@ -141,6 +148,9 @@ func TestWhatAStepMakesOfTwoLists(t *testing.T) {
 			requested + "=/ ACTIVE 1; revise; / ACTIVE 1 no-lags; give up; / ACTIVE 1":     "pause (working)",
 		},
 		procedure.Migration: {
+			"/ ACTIVE 1 lag; / ACTIVE 1":                    "promote (working)",
+			"/ ACTIVE 1; / ACTIVE 1 lag":                    "(lag)",
+			"=/ ACTIVE 1; STOPPED 2 / ACTIVE 1":             "(outdated!)",
 			"/ ACTIVE 1; give up; / SOURCE_UNAVAILABLE 1":   "start",
 			"/ ACTIVE 1; give up; / SOURCE_UNAVAILABLE 2":   "pause (working)",
 			"/ ACTIVE 1; revise; =/ STOPPED 2; / STOPPED 2": "(both-writable!)",
@@ -153,21 +163,23 @@ func TestWhatAStepMakesOfTwoLists(t *testing.T) {
 			promoted + "/ STOPPED 2 lag; =/ STOPPED 3; revise; / STOPPED 3": "start",
 		},
 		procedure.Failover: {
-			"/ PENDING_STOPPED 1":                "failover (working)",
-			requested + "/ PENDING_STOPPED 2":    "(working)",
-			requested + "/ PAUSED 2":             "(outdated!)",
-			requested + "/ SOURCE_UNAVAILABLE 2": "failover (working)",
-			"=/ ACTIVE 1; / PENDING_RESTORE 2":   "(outdated!)",
-			"=/ ACTIVE 1; / PENDING_MIRROR 2":    "(outdated!)",
-			"=/ PENDING_RESTORE 1; / STOPPED 2":  "(outdated!)",
-			"=/ PENDING_RESTORE 1; / ACTIVE 2":   "(outdated!)",
-			"=/ PENDING_RESTORE 0; / ACTIVE 0":   "(not-restored!)",
-			"=/ UNKNOWN 1; load; / ACTIVE 2":     "(outdated!)",
-			"=/ UNKNOWN 0; load; / ACTIVE 2":     "failover (working)",
-			"/ UNKNOWN 0; / STOPPED -1000":       "(not-restored!)",
-			"=/ UNKNOWN -2000; / STOPPED -1000":  "(not-restored!)",
-			"/ UNKNOWN -1000; / STOPPED -1000":   "(not-restored!)",
-			"/ UNKNOWN -2000; / STOPPED -1000":   "start",
+			"/ PENDING_STOPPED 1":                      "failover (working)",
+			requested + "/ PENDING_STOPPED 2":          "(working)",
+			requested + "/ PAUSED 1; load; / PAUSED 1": "failover (working)",
+			"=/ ACTIVE 1; / PAUSED 2; / PAUSED 2":      "failover (working)",
+			requested + "/ PAUSED 2":                   "(outdated!)",
+			requested + "/ SOURCE_UNAVAILABLE 2":       "failover (working)",
+			"=/ ACTIVE 1; / PENDING_RESTORE 2":         "(outdated!)",
+			"=/ ACTIVE 1; / PENDING_MIRROR 2":          "(outdated!)",
+			"=/ PENDING_RESTORE 1; / STOPPED 2":        "(outdated!)",
+			"=/ PENDING_RESTORE 1; / ACTIVE 2":         "(outdated!)",
+			"=/ PENDING_RESTORE 0; / ACTIVE 0":         "(not-restored!)",
+			"=/ UNKNOWN 1; load; / ACTIVE 2":           "(outdated!)",
+			"=/ UNKNOWN 0; load; / ACTIVE 2":           "failover (working)",
+			"/ UNKNOWN 0; / STOPPED -1000":             "(not-restored!)",
+			"=/ UNKNOWN -2000; / STOPPED -1000":        "(not-restored!)",
+			"/ UNKNOWN -1000; / STOPPED -1000":         "(not-restored!)",
+			"/ UNKNOWN -2000; / STOPPED -1000":         "start",
 		},
 		procedure.Restore: {
 			"STOPPED 2 / STOPPED 1":                                    "truncate-and-restore (working)",
@@ -197,5 +209,67 @@ func TestWhatAStepMakesOfTwoLists(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestTheTextOfAWaitSaysWhatToDo(t *testing.T) {
+	const foreign = "only a failover moves the applications there"
+	for script, want := range map[string]string{
+		"/ ACTIVE 1; / STOPPED 2":                  foreign,
+		"/ ACTIVE 1; give up; / STOPPED 2":         foreign + "; if none has written there, call Revise with the same Spec, which starts them on east",
+		"/ ACTIVE 1; PAUSED 2 / STOPPED 2":         "the topic is PAUSED on east",
+		"/ ACTIVE 1; PENDING_MIRROR 2 / STOPPED 2": "the topic is PENDING_MIRROR on east",
+	} {
+		t.Run(script, func(t *testing.T) {
+			r := newRig(t, 1)
+			if r.play(procedure.SwitchOver, script); !strings.HasSuffix(r.waits[0].Text, want) {
+				t.Errorf("got the waits %v, want one that ends with %q", r.waits, want)
+			}
+		})
+	}
+}
+
+// It pauses a topic only to withdraw a reversal.
+func TestAFailoverThatIsRejected(t *testing.T) {
+	for status, want := range map[string][]string{
+		"ACTIVE":              {"failover[t0]"},
+		"PAUSED":              {"failover[t0]"},
+		"PENDING_STOPPED":     {"failover[t0]", "pause[t0]"},
+		"PENDING_SYNCHRONIZE": {"failover[t0]", "pause[t0]"},
+		"SOURCE_UNAVAILABLE":  {"failover[t0]", "pause[t0]"},
+	} {
+		t.Run(status, func(t *testing.T) {
+			r := newRig(t, 1)
+			r.play(procedure.Failover, "=/ "+status+" 1")
+			r.rejectVerbs()
+			r.step()
+			r.wantEffects(append([]string{"stop t0 on east"}, want...)...)
+			if isPending := strings.HasPrefix(status, "PENDING"); r.waits[0].Code != "rejected" || r.waits[0].EndsByItself != isPending {
+				t.Errorf("got the waits %#v, want rejected, with EndsByItself %t", r.waits, isPending)
+			}
+		})
+	}
+}
+
+func TestAPauseThatIsRejected(t *testing.T) {
+	for status, want := range map[string]string{"ACTIVE": "rejected t0!", "PENDING_SYNCHRONIZE": "working t0"} {
+		t.Run(status, func(t *testing.T) {
+			r := newRig(t, 1)
+			r.play(procedure.SwitchOver, "/ ACTIVE 1; give up; =/ "+status+" 1")
+			r.rejectVerbs()
+			r.step()
+			r.wantWaits(want)
+		})
+	}
+}
+
+// rejectVerbs follows show.
+func (r *rig) rejectVerbs() {
+	shown := r.edit
+	r.edit = func(path string, status int, answer []byte) (int, []byte) {
+		if strings.Contains(path, "/mirrors:") {
+			return 200, []byte(`{"data":[{"mirror_topic_name":"t0","error_code":400}]}`)
+		}
+		return shown(path, status, answer)
 	}
 }

@@ -268,3 +268,37 @@ func TestAWaitWithStoppedApplicationsNamesTheWayOut(t *testing.T) {
 		}
 	}
 }
+
+func TestADeletedMirrorTopicWhoseApplicationsRunLeavesThemAlone(t *testing.T) {
+	r := secondMirror(t)
+	r.begin(namedSpec(procedure.Migration, east, "t0"))
+	r.w.DeleteTopic(west, "us.t0")
+	r.revise(procedure.Migration)
+	r.wantRows("t0 t0 on-from /ACTIVE lag 0 loss -1")
+}
+
+func TestReviseFindsATopicThatWasMissing(t *testing.T) {
+	for name, configs := range map[string][]string{"": nil, "e.": prefixed} {
+		t.Run("with the prefix "+name, func(t *testing.T) {
+			r := newRig(t, 1, configs...)
+			r.createTopic(east, "late")
+			r.begin(namedSpec(procedure.Failover, east, "late", "t0"))
+			r.w.Mirror(west, "dr", "late")
+			r.revise(procedure.Failover)
+			r.restart()
+			if r.finish(); len(r.p.Topics()) != 2 || r.runsOn["late"] != west {
+				t.Errorf("the topics are %q", rowsOf(r.p.Topics()))
+			}
+		})
+	}
+}
+
+func TestAMissingTopicIsNotFoundUnderAnotherName(t *testing.T) {
+	r := newRig(t, 2)
+	r.replace("/mirrors", `"source_topic_name":"t1"`, `"source_topic_name":"x"`)
+	r.begin(namedSpec(procedure.Failover, east, "t0", "y"))
+	r.replace("/mirrors", `"source_topic_name":"t1"`, `"source_topic_name":"y"`)
+	r.run(3)
+	r.wantWaits("missing y!")
+	r.wantRows("t0 t0 on-to /STOPPED lag -1 loss -1", "y t1 skipped /ACTIVE lag 0 loss -1", "y y on-from / lag -1 loss -1")
+}

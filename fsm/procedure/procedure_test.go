@@ -51,18 +51,21 @@ func TestWrongCallsAreRejected(t *testing.T) {
 	r.begin(specOf(procedure.SwitchOver, east))
 	_, withoutTime := procedure.Begin(ctx, r, r.p.Spec(), time.Time{})
 	_, ofZero := new(procedure.Procedure).Step(ctx, r, r.w.Now())
+	r.replace("/links/dr", `"(remote|source|destination)_cluster_id"`, `"other_$1"`) // so only the procedure knows its clusters
 	errs := map[string]error{
 		"Begin without a time":            withoutTime,
 		"Step of the zero Procedure":      ofZero[0],
 		"Revise to the other direction":   r.p.Revise(ctx, r, specOf(procedure.SwitchOver, west), r.w.Now()),
 		"Revise to another planned kind":  r.p.Revise(ctx, r, specOf(procedure.Migration, east), r.w.Now()),
 		"Revise to another link":          r.p.Revise(ctx, r, procedure.Spec{Kind: procedure.Failover, Link: "x", From: east, To: west, AllTopics: true}, r.w.Now()),
+		"Revise to another From":          r.p.Revise(ctx, r, procedure.Spec{Kind: procedure.Failover, Link: "dr", From: "x", To: west, AllTopics: true}, r.w.Now()),
 		"Revise to another To":            r.p.Revise(ctx, r, procedure.Spec{Kind: procedure.Failover, Link: "dr", From: east, To: "x", AllTopics: true}, r.w.Now()),
 		"GiveUp without a time":           r.p.GiveUp(ctx, r, time.Time{}),
 		"AcceptLoss outside a failback":   r.p.AcceptLoss("t0", 1),
 		"AcceptAsIs without such a wait":  r.p.AcceptAsIs("t0"),
 		"AcceptAsIs for an unknown topic": r.p.AcceptAsIs("x"),
 	}
+	r.edit = nil
 	r.finish()
 	errs["Revise when done"] = r.p.Revise(ctx, r, r.p.Spec(), r.w.Now())
 	errs["GiveUp when done"] = r.p.GiveUp(ctx, r, r.w.Now())
@@ -86,7 +89,9 @@ func TestOnlyNamedTopicsMove(t *testing.T) {
 	spec.AllTopics, spec.Topics, spec.MaxLag, spec.IgnoreOffsets = false, []string{"t0", "t2"}, 7, true
 	unsorted := spec
 	unsorted.Topics = []string{"t2", "t0", "t2"}
-	if r.begin(unsorted); !reflect.DeepEqual(r.p.Spec(), spec) {
+	r.begin(unsorted)
+	unsorted.Topics[0] = "t1" // the procedure has its own copy
+	if !reflect.DeepEqual(r.p.Spec(), spec) {
 		t.Errorf("the Spec is %+v, want %+v", r.p.Spec(), spec)
 	}
 	if r.restart(); !reflect.DeepEqual(r.p.Spec(), spec) {

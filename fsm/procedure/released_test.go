@@ -1,6 +1,7 @@
 package procedure_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -47,6 +48,10 @@ func TestTheValuesOfAReleaseReachTheirEnds(t *testing.T) {
 			r.must(json.Unmarshal(text, &story))
 
 			for i, m := range story.Moments {
+				r.load([]byte(m.Value))
+				if got, err := r.p.Value(); !bytes.Equal(topicsOfValue.Find(got), topicsOfValue.Find([]byte(m.Value))) {
+					t.Errorf("moment %d is written as %s, %v; want the topics of %s", i, got, err, m.Value)
+				}
 				for when, delay := range map[string]time.Duration{"at once": 0, "after an hour": time.Hour} {
 					r.enter(m, story.Worlds[m.World])
 					if got := describeSpec(r.p); got != m.Answers["spec"] {
@@ -72,7 +77,10 @@ func TestTheValuesOfAReleaseReachTheirEnds(t *testing.T) {
 	}
 }
 
-var recordedAnswer = regexp.MustCompile(`^(.*) asked=(map\[.*?\])( .*)$`)
+var (
+	recordedAnswer = regexp.MustCompile(`^(.*) asked=(map\[.*?\])( .*)$`)
+	topicsOfValue  = regexp.MustCompile(`"topics":.*\]`)
+)
 
 func (r *rig) enter(m moment, snapshot []byte) {
 	r.w.Restore(snapshot)

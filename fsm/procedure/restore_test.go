@@ -196,10 +196,51 @@ func TestAnOpenLossHoldsUpTheRestoresOfAGroup(t *testing.T) {
 	g.wantWaits("no-answer")
 	g.wantEffects()
 
-	g.intercept = nil
 	g.must(g.procedures[1].AcceptLoss("p0", 7))
 	g.step(procedure.Restore)
-	g.wantEffects("stop t0 on east", "truncate-and-restore[t0]", "stop p0 on east", "truncate-and-restore[p0]")
+	g.wantEffects("stop t0 on east", "truncate-and-restore[t0]")
+	g.intercept = nil
+	g.step(procedure.Restore)
+	g.wantEffects("stop p0 on east", "truncate-and-restore[p0]")
+}
+
+func TestALinkThatNeedsNoRestoreHoldsUpNone(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind  procedure.Kind
+		isOld bool
+	}{"a failback of a mirror topic": {procedure.Failback, false}, "a switch-over with an old copy": {procedure.SwitchOver, true}} {
+		t.Run(name, func(t *testing.T) {
+			g := newGroup(t)
+			g.isQuiet = true
+			g.w.Alter(west, "dr", "t0", link.Failover)
+			g.w.Alter(west, "pay", "p0", link.ReverseAndStart)
+			g.w.Settle()
+			if c.isOld {
+				g.w.Alter(east, "pay", "p0", link.Failover)
+				g.pass(time.Hour)
+				g.w.DeleteTopic(west, "p0")
+			}
+			g.from = west
+			for i, kind := range []procedure.Kind{procedure.Restore, c.kind} {
+				spec := specOf(kind, west)
+				spec.Link = []string{"dr", "pay"}[i]
+				p, err := procedure.Begin(t.Context(), member{g, spec.Link}, spec, g.w.Now())
+				g.must(err)
+				g.procedures = append(g.procedures, p)
+			}
+			g.runsOn["t0"], g.runsOn["p0"] = west, west
+			g.fail("/links/pay")
+			g.step(procedure.Restore)
+			g.wantEffects("truncate-and-restore[t0]")
+		})
+	}
+}
+
+func TestTheGreatestCountIsACount(t *testing.T) {
+	r := drill(t)
+	r.replace("validate_only", `"messages_truncated":7`, `"messages_truncated":9223372036854775807`)
+	r.begin(specOf(procedure.Restore, west))
+	r.wantWait("loses-records", false)
 }
 
 func TestALossThatFallsWithinTheConsentNeedsNoNewOne(t *testing.T) {
