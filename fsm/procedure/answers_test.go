@@ -151,6 +151,17 @@ func TestARenamedTopicIsNotLeftBehindInSilence(t *testing.T) {
 	}
 }
 
+func TestARenamedTopicThatAppearsLateIsReported(t *testing.T) {
+	r := newRig(t, 1)
+	r.begin(specOf(procedure.Failover, east))
+	r.createTopic(east, "late")
+	r.w.Mirror(west, "dr", "late")
+	r.replace("/mirrors", `"source_topic_name":"late"`, `"source_topic_name":"other"`)
+	r.run(3)
+	r.wantWaits("invalid!")
+	r.wantEffects("stop t0 on east", "failover[t0]", "start t0 on west")
+}
+
 func TestAMessageThatIsNotUnicodeBlocksNothing(t *testing.T) {
 	for name, text := range map[string]string{"a byte": "\xff", "a cut character": "\xe2\x82", "half a surrogate pair": `\ud83d`} {
 		t.Run(name+" in an answer", func(t *testing.T) {

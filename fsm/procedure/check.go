@@ -2,8 +2,10 @@ package procedure
 
 import (
 	"context"
+	"maps"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/fsm/internal/rest"
 )
 
@@ -21,12 +23,29 @@ func (s *step) check(ctx context.Context) {
 	s.report(linkErr)
 	offsetsErr := s.checkOffsets(ctx)
 	s.report(offsetsErr)
+	hiddenErr := s.checkHiddenTopics()
+	s.report(hiddenErr)
 
-	s.mayRehearse = linkErr == nil && offsetsErr == nil
+	s.hasHiddenTopic = hiddenErr != nil
+	s.mayRehearse = linkErr == nil && offsetsErr == nil && hiddenErr == nil
 	s.mayRestore = offsetsErr == nil && !rest.IsDown(&s.halfOnTo) // a restore does not need the half on From
 	if s.mayRestore {
 		s.report(s.countNewLosses(ctx))
 	}
+}
+
+// checkHiddenTopics returns a wait if From hides the status that decides whether a restore of all topics selects one.
+func (s *step) checkHiddenTopics() error {
+	if !s.spec.Kind.restores() || !s.spec.AllTopics {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.from)) {
+		if m := s.from[name]; m.isUnknown() && len(s.procedure.find(name)) == 0 {
+			code := m.verdict(fsm.EventTruncateAndRestore, 0).Code
+			return lasting(code, "the topic is %s on %s, and needs a restore if it is STOPPED", m.status, s.spec.From).about(name)
+		}
+	}
+	return nil
 }
 
 // checkLink returns a wait if a half that the verb needs does not work. The statuses show that minutes later, and the

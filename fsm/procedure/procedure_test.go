@@ -142,6 +142,23 @@ func TestAMigrationNeedsNoHalfOnFrom(t *testing.T) {
 	r.wantTopic("t0", west, fsm.Regular, link.MirrorStopped)
 }
 
+func TestASwitchOverStopsNothingWhileItsOffsetsAreUnsafe(t *testing.T) {
+	r := newRig(t, 1, offsetSync...)
+	r.w.SetLinkConfig(west, "dr", "consumer.offset.group.filters", groupFilters("other"))
+	r.begin(specOf(procedure.SwitchOver, east))
+	r.wantWait("offsets", false)
+}
+
+// Nothing then shows that the procedure is the current one.
+func TestAProcedureWithoutAListedTopicAdoptsNoOther(t *testing.T) {
+	r := newRig(t, 1)
+	r.begin(specOf(procedure.Failover, east))
+	r.w.DeleteTopic(west, "t0")
+	r.createTopic(east, "late")
+	r.w.Mirror(west, "dr", "late")
+	r.wantWait("missing", false)
+}
+
 func TestAStuckTopicHoldsUpNoOther(t *testing.T) {
 	r := newRig(t, 30, offsetSync...)
 	r.w.CommitOffsets(east, "forgotten", "t20", 0, 0)

@@ -2,6 +2,7 @@ package procedure_test
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,18 +44,46 @@ func TestAListThatHidesAnOpenLossReleasesNoRestore(t *testing.T) {
 		"UNKNOWN on To":   {east, statusOfT0, `$1"UNKNOWN"`},
 		"omitted on To":   {east, `"t0"`, `"other"`},
 	} {
+		for when, isAtBegin := range map[string]bool{", in a step": false, ", since Begin": true} {
+			if isAtBegin && strings.HasPrefix(name, "omitted") { // the procedure then has another topic
+				continue
+			}
+			t.Run(name+when, func(t *testing.T) {
+				r := newRig(t, 2)
+				r.do(procedure.SwitchOver, east)
+				r.do(procedure.SwitchOver, west) // so east lists the topics too
+				r.isQuiet = true
+				r.pass(period)
+				r.do(procedure.Failover, east)
+				r.w.Produce(east, "t0", 7)
+				if isAtBegin {
+					r.replace(listPath(c.cluster), c.pattern, c.by)
+				}
+				r.begin(namedSpec(procedure.Restore, west, "t0", "t1"))
+				r.replace(listPath(c.cluster), c.pattern, c.by)
+				r.step()
+				r.wantEffects()
+			})
+		}
+	}
+}
+
+func TestATopicThatFromHidesHoldsUpARestoreOfAllTopics(t *testing.T) {
+	for name, c := range map[string]struct {
+		spec    procedure.Spec
+		waits   []string
+		effects []string
+	}{
+		"all":   {specOf(procedure.Failback, west), []string{"unknown-state t0!"}, nil},
+		"named": {namedSpec(procedure.Failback, west, "t1"), []string{"working t1"}, []string{"stop t1 on east", "truncate-and-restore[t1]"}},
+	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRig(t, 2)
-			r.do(procedure.SwitchOver, east)
-			r.do(procedure.SwitchOver, west) // so east lists the topics too
-			r.isQuiet = true
-			r.pass(period)
-			r.do(procedure.Failover, east)
-			r.w.Produce(east, "t0", 7)
-			r.begin(namedSpec(procedure.Restore, west, "t0", "t1"))
-			r.replace("/clusters/"+c.cluster+"/links/dr/mirrors", c.pattern, c.by)
+			r := drill(t)
+			r.replace(listPath(west), `("source_topic_name":"t0".*?"mirror_status":)"STOPPED"`, `$1"UNKNOWN"`)
+			r.begin(c.spec)
 			r.step()
-			r.wantEffects()
+			r.wantWaits(c.waits...)
+			r.wantEffects(c.effects...)
 		})
 	}
 }
