@@ -85,7 +85,7 @@ func (p *pair) reverseDuringProduce(ctx context.Context, record string) (accepte
 
 	late.end()
 	if !happens(ctx.Done(), east.plane.fenceReturned) {
-		return false, errors.Join(errors.New("no call of Fence succeeds"), east.monitor.Status().Err())
+		return false, errors.Join(errors.New("no call of Fence succeeds"), east.host.Monitor().Status().Err())
 	}
 	return before.accepted(ctx), east.rejectsProducers(textEarlyFence)(ctx)
 }

@@ -34,16 +34,14 @@ func (p *pair) checkEnds(ctx context.Context) error {
 func (l log) isCopiedDuring(produce func(record string) step) step {
 	const producers, fewest, most = 8, 64, 2000
 	mirror, copied := log{l.peer, l.index}, make(chan struct{})
-	isCopy := func(ctx context.Context) error {
-		return mirror.unlessFailed(ctx, "the records are not copied", func(ctx context.Context) error {
-			want, wantErr := l.read(ctx, l.index)
-			got, err := mirror.read(ctx, l.index)
-			if err = errors.Join(wantErr, err); err == nil && !slices.Equal(got, want) {
-				err = fmt.Errorf("%s %s", mirror.id, difference(got, want))
-			}
-			return err
-		})
-	}
+	isCopy := mirror.unlessFailed("the records are not copied", func(ctx context.Context) error {
+		want, wantErr := l.read(ctx, l.index)
+		got, err := mirror.read(ctx, l.index)
+		if err = errors.Join(wantErr, err); err == nil && !slices.Equal(got, want) {
+			err = fmt.Errorf("%s %s", mirror.id, difference(got, want))
+		}
+		return err
+	})
 
 	race := func(ctx context.Context) error {
 		defer close(copied)

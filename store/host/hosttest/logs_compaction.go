@@ -12,10 +12,6 @@ import (
 )
 
 func checkCompaction(ctx context.Context, p *pair) error {
-	if err := offers[Compactor](p, "Compactor"); err != nil {
-		return err
-	}
-
 	const day, j, k = 24 * time.Hour, "j\x00", "k\xff"
 	entry := func(offset int64, key, record string) Entry { return Entry{Offset: offset, Key: key, Record: record} }
 	tombstone := func(offset int64, key string) Entry { return Entry{Offset: offset, Key: key, Tombstone: true} }

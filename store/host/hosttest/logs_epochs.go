@@ -9,10 +9,6 @@ import (
 )
 
 func checkEpochs(ctx context.Context, p *pair) error {
-	if err := offers[Elector](p, "Elector"); err != nil {
-		return err
-	}
-
 	// story begins with a mirror topic that has a and b, and a source that also has c.
 	story := func(name, title string, steps func(source, mirror log) []step) step {
 		return p.logStory(name, title, func(source, mirror log) []step {

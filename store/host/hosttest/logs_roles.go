@@ -14,10 +14,6 @@ import (
 // checkRoles lets two logs change their roles again and again. What a server keeps beside the records, such as epochs and
 // the index of aborted transactions, must not outlast the records or the role that it belongs to.
 func checkRoles(ctx context.Context, p *pair) error {
-	if err := offers[Trimmer](p, "Trimmer"); err != nil {
-		return err
-	}
-
 	features := []roles{{title: "a plain topic"}}
 	elects := offers[Elector](p, "Elector") == nil
 	if elects {

@@ -15,10 +15,6 @@ import (
 const textStart = "Fetch does not move the start to that of its Positions"
 
 func checkStart(ctx context.Context, p *pair) error {
-	if err := offers[Trimmer](p, "Trimmer"); err != nil {
-		return err
-	}
-
 	source, _ := p.logsOf(mainRoute, "described")
 	if err := inOrder(ctx, source.create("a", "b"), source.deleteBefore(1), source.spans("DeleteRecords does not show in Topic", 1, 2)); err != nil {
 		return err

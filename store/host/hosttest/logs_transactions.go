@@ -5,15 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 func checkTransactions(ctx context.Context, p *pair) error {
-	if err := offers[Transactor](p, "Transactor"); err != nil {
-		return err
-	}
-
 	// story begins with a mirror topic that has a, and a source that has b in an open transaction.
 	story := func(name, title string, steps func(source, mirror log, end func(commit bool) step) []step) step {
 		return p.logStory(name, title, func(source, mirror log) []step {
@@ -76,24 +71,22 @@ func (l log) leavesOpen(record string) step {
 // markers of the server.
 func (l log) isCopyOf(source log, records ...string) step {
 	records = l.spellAll(records)
-	return func(ctx context.Context) error {
-		const message = "a consumer of committed records gets others than from the source"
-		return l.unlessFailed(ctx, message, func(ctx context.Context) error {
-			want, err := source.entries(ctx)
-			if err != nil {
-				return err
-			}
+	const message = "a consumer of committed records gets others than from the source"
+	return l.unlessFailed(message, func(ctx context.Context) error {
+		want, err := source.entries(ctx)
+		if err != nil {
+			return err
+		}
 
-			var got []string
-			for _, e := range want {
-				got = append(got, e.Record)
-			}
-			if !slices.Equal(got, records) {
-				return fmt.Errorf("for a consumer of committed records, %s %s", source.id, difference(got, records))
-			}
-			return l.hasExactly(message, want)(ctx)
-		})
-	}
+		var got []string
+		for _, e := range want {
+			got = append(got, e.Record)
+		}
+		if !slices.Equal(got, records) {
+			return fmt.Errorf("for a consumer of committed records, %s %s", source.id, difference(got, records))
+		}
+		return l.hasExactly(message, want)(ctx)
+	})
 }
 
 func (l log) stillWaits(message string) step {
@@ -104,15 +97,6 @@ func (l log) stillWaits(message string) step {
 		}
 		return err
 	}
-}
-
-func (l log) awaitFence(ctx context.Context) error {
-	return l.eventually(ctx, func(context.Context) error {
-		if l.calls().jobOf(fsm.Fence) == nil {
-			return fmt.Errorf("Fence of %s is not called", l.id)
-		}
-		return nil
-	})
 }
 
 func (l log) isUnfenced(ctx context.Context) error {

@@ -18,7 +18,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// recorder is the data plane that Run gets. It keeps the jobs for late calls, and has each duty that ends done twice.
+// recorder is the [host.Server] that the kit gives to [host.New]. It keeps the jobs for late calls, and has each duty
+// that ends done twice.
 type recorder struct {
 	side *side
 	// abort ends all running checks with a fault.
@@ -51,8 +52,8 @@ type calls struct {
 	// cancelFetch is set while the server is in Fetch.
 	cancelFetch context.CancelFunc
 	skips       bool
-	// wake lets Run call a Fetch again that was skipped.
-	wake func()
+	// allowed is closed to let Run call a Fetch again that was skipped.
+	allowed chan struct{}
 	// fetchErr is returned in place of a call of Fetch.
 	fetchErr error
 	// stopOffsets, unless nil, are returned in place of the result of Stop.
@@ -141,27 +142,34 @@ func (c *calls) skip() {
 func (c *calls) allow() {
 	c.locked(func() {
 		c.skips = false
-		if c.wake != nil {
-			c.wake()
+		if c.allowed != nil {
+			close(c.allowed)
+			c.allowed = nil
 		}
 	})
 }
 
-// isSkipped notes a call of Fetch, and reports whether it is to be skipped. If so, allow calls the result of waker.
-func (c *calls) isSkipped(job *host.Job, waker func() func()) bool {
+// noteFetch notes a call of Fetch. If it is to be skipped, the result is a channel that allow closes, and otherwise nil.
+func (c *calls) noteFetch(job *host.Job) <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	c.jobs[fsm.Fetch] = job
 	if c.skips {
-		c.wake = waker()
+		c.allowed = make(chan struct{})
 	}
-	return c.skips
+	return c.allowed
 }
 
-// fetch does not pass on a job that is overtaken, so no call begins after a pause.
-func (r *recorder) fetch(ctx context.Context, job *host.Job) error {
+// Fetch waits while it is to be skipped, because a Host rejects a Fetch that returns without a check of the source.
+// It does not pass on a job that is overtaken, so no call begins after a pause.
+func (r *recorder) Fetch(ctx context.Context, job *host.Job) error {
 	c := r.callsOf(job.Mirror.Topic)
+	if allowed := c.noteFetch(job); allowed != nil {
+		happens(ctx.Done(), allowed)
+		return store.ErrNotYet
+	}
+
 	fetchCtx, err := c.beginFetch(ctx)
 	if err != nil {
 		return err
@@ -184,7 +192,7 @@ func (c *calls) beginFetch(ctx context.Context) (context.Context, error) {
 	defer c.mu.Unlock()
 
 	switch {
-	case c.skips: // since isSkipped
+	case c.skips: // since noteFetch
 		return nil, store.ErrNotYet
 	case c.fetchErr != nil:
 		return nil, c.fetchErr
@@ -193,8 +201,8 @@ func (c *calls) beginFetch(ctx context.Context) (context.Context, error) {
 	return ctx, nil
 }
 
-// prefixOfSource is the function that Run gets, also if the server is no Comparer.
-func (r *recorder) prefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
+// PrefixOfSource is the function that Run gets, also if the server is no Comparer.
+func (r *recorder) PrefixOfSource(ctx context.Context, job *host.Job) (bool, error) {
 	c := r.callsOf(job.Mirror.Topic)
 	var blind bool
 	var after step

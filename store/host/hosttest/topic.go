@@ -38,7 +38,7 @@ func (t *topic) eventually(ctx context.Context, try func(context.Context) error)
 		if end == nil {
 			continue
 		}
-		for _, f := range end.monitor.Status().Failures {
+		for _, f := range end.host.Monitor().Status().Failures {
 			if f.Topic == end.name || f.Topic == "" && (f.Link == "" || f.Link == end.link) {
 				err = fmt.Errorf("%w; on %s, %s fails: %w", err, end.id, f.What, f.Err)
 			}
@@ -272,17 +272,19 @@ func (t *topic) gets(message string, want ...string) step {
 
 // getsLog is hasLog, with time for copying.
 func (t *topic) getsLog(message string, want [][]string) step {
-	return func(ctx context.Context) error { return t.unlessFailed(ctx, message, t.hasLog(message, want)) }
+	return t.unlessFailed(message, t.hasLog(message, want))
 }
 
 // unlessFailed is eventually, but fails with the message as soon as the mirror topic is FAILED.
-func (t *topic) unlessFailed(ctx context.Context, message string, try step) error {
-	return t.eventually(ctx, func(ctx context.Context) error {
-		if m, err := t.cluster.FindMirror(ctx, t.name); err == nil && m.Status == link.MirrorFailed {
-			return t.explainFailure(fmt.Errorf("%s: the topic of %s has failed with %s", message, t.id, m.State.Error))
-		}
-		return try(ctx)
-	})
+func (t *topic) unlessFailed(message string, try step) step {
+	return func(ctx context.Context) error {
+		return t.eventually(ctx, func(ctx context.Context) error {
+			if m, err := t.cluster.FindMirror(ctx, t.name); err == nil && m.Status == link.MirrorFailed {
+				return t.explainFailure(fmt.Errorf("%s: the topic of %s has failed with %s", message, t.id, m.State.Error))
+			}
+			return try(ctx)
+		})
+	}
 }
 
 // keeps is has, after the time in which a wrong record would arrive.
