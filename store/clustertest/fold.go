@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -25,9 +26,7 @@ func (t *Trace) Fold() *Trace {
 	first, count := map[string]string{}, map[string]int{}
 	for _, topic := range topics {
 		life := lives[topic].String()
-		if first[life] == "" {
-			first[life] = topic
-		}
+		first[life] = cmp.Or(first[life], topic)
 		count[first[life]]++
 	}
 	folded := &Trace{Clusters: t.Clusters}

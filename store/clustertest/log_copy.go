@@ -3,7 +3,6 @@ package clustertest
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -265,12 +264,7 @@ func (s *stepper) reportReason(ctx context.Context, m *mirror, d store.Duty, why
 }
 
 // ignoreOutdated drops the error of a report whose work has changed meanwhile.
-func ignoreOutdated(err error) error {
-	if errors.Is(err, kv.ErrConflict) {
-		return nil
-	}
-	return err
-}
+func ignoreOutdated(err error) error { return ignore(err, kv.ErrConflict) }
 
 // logLags returns the lags that are known with Kafka's logs. A topic that stops keeps its last ones. The caller must
 // hold the lock.

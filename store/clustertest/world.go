@@ -139,10 +139,7 @@ func (w *World) Seed(seed uint64) {
 // AddCluster adds a cluster that all others can reach.
 func (w *World) AddCluster(id string, opts *ClusterOptions) (*store.Cluster, error) {
 	w.catchUp()
-	var o ClusterOptions
-	if opts != nil {
-		o = *opts
-	}
+	o := *cmp.Or(opts, &ClusterOptions{})
 	if o.Store.Topics != nil || o.Store.Now != nil {
 		return nil, errors.New("clustertest: AddCluster: Store.Topics and Store.Now must be nil, because the world sets them")
 	}

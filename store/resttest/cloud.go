@@ -7,10 +7,7 @@ import "net/http"
 // valid there, so it needs no login.
 func (s *server) cloudClusters(api *http.ServeMux, path string) {
 	api.HandleFunc("GET "+path, func(w http.ResponseWriter, req *http.Request) {
-		list := []object{}
-		for _, id := range s.world.Clusters() {
-			list = append(list, s.cloudCluster(req, id))
-		}
+		list := listOf(s.world.Clusters(), func(id string) object { return s.cloudCluster(req, id) })
 		// There is no metadata.next: Terraform's provider does not expect null.
 		sendJSON(w, http.StatusOK, object{"api_version": "cmk/v2", "kind": "ClusterList", "metadata": object{"total_size": len(list)}, "data": list})
 	})

@@ -89,11 +89,11 @@ func (s *server) changes(c *controls) {
 			return nil, err
 		}
 		actions, err := s.world.Advance(req.Context(), time.Duration(n)*time.Minute)
-		return object{"actions": texts(actions)}, err
+		return object{"actions": listOf(actions, clustertest.Action.String)}, err
 	})
 	c.add("POST", "settle", "lets time pass until nothing changes any more", func(req *http.Request) (any, error) {
 		actions, err := s.world.Settle(req.Context())
-		return object{"actions": texts(actions)}, err
+		return object{"actions": listOf(actions, clustertest.Action.String)}, err
 	})
 	c.add("POST", "advance?by=1h30m", "lets that time pass", func(req *http.Request) (any, error) {
 		by, err := time.ParseDuration(req.FormValue("by"))
@@ -104,7 +104,7 @@ func (s *server) changes(c *controls) {
 			return nil, fmt.Errorf("by is %v, want at most %d minutes", by, maxNumber)
 		}
 		actions, err := s.world.Advance(req.Context(), by)
-		return object{"actions": texts(actions)}, err
+		return object{"actions": listOf(actions, clustertest.Action.String)}, err
 	})
 	c.add("POST", "produce?cluster=A&topic=T&n=10", "appends records to a topic", func(req *http.Request) (any, error) {
 		n, err := count(req)
@@ -199,12 +199,4 @@ func (s *server) resets(c *controls) {
 		}
 		return nil, s.reset(req.Context(), beginning)
 	})
-}
-
-func texts(actions []clustertest.Action) []string {
-	list := make([]string, len(actions))
-	for i := range actions {
-		list[i] = actions[i].String()
-	}
-	return list
 }

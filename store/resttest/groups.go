@@ -14,10 +14,7 @@ import (
 func (s *server) groups(api *http.ServeMux) {
 	const path = Prefix + "/clusters/{cluster_id}/consumer-groups"
 	s.handle(api, "GET "+path, func(w http.ResponseWriter, req *http.Request, id string) {
-		list := []object{}
-		for _, name := range s.world.Groups(id) {
-			list = append(list, s.groupData(id, name))
-		}
+		list := listOf(s.world.Groups(id), func(name string) object { return s.groupData(id, name) })
 		sendList(w, "KafkaConsumerGroupList", req.URL.Path, list)
 	})
 	group := func(pattern string, do func(w http.ResponseWriter, req *http.Request, id, name string)) {
@@ -32,10 +29,7 @@ func (s *server) groups(api *http.ServeMux) {
 	}
 	group("", func(w http.ResponseWriter, _ *http.Request, id, name string) { sendJSON(w, 200, s.groupData(id, name)) })
 	group("/lags", func(w http.ResponseWriter, req *http.Request, id, name string) {
-		list := []object{}
-		for _, l := range s.groupLags(id, name) {
-			list = append(list, l.data(id, name))
-		}
+		list := listOf(s.groupLags(id, name), func(l groupLag) object { return l.data(id, name) })
 		sendList(w, "KafkaConsumerLagList", req.URL.Path, list)
 	})
 	group("/lag-summary", func(w http.ResponseWriter, req *http.Request, id, name string) {

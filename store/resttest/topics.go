@@ -47,10 +47,7 @@ func (s *server) topics(api *http.ServeMux) {
 		sendJSON(w, 200, clusterData(id))
 	})
 	s.handle(api, "GET "+cluster+"/topics", func(w http.ResponseWriter, req *http.Request, id string) {
-		list := []object{}
-		for _, name := range s.world.Topics(id) {
-			list = append(list, s.topicData(id, name))
-		}
+		list := listOf(s.world.Topics(id), func(name string) object { return s.topicData(id, name) })
 		sendList(w, "KafkaTopicList", req.URL.Path, list)
 	})
 	s.handle(api, "POST "+cluster+"/topics", s.createTopic)
@@ -70,10 +67,8 @@ func (s *server) topics(api *http.ServeMux) {
 		sendJSON(w, 200, object{"error_code": 200, "cluster_id": id, "topic_name": topic})
 	})
 	s.topic(api, "GET "+cluster+"/topics/{topic_name}/configs", func(w http.ResponseWriter, req *http.Request, id, topic string) {
-		list, configs := []object{}, s.topicConfigs(id, topic)
-		for _, name := range slices.Sorted(maps.Keys(configs)) {
-			list = append(list, configs[name])
-		}
+		configs := s.topicConfigs(id, topic)
+		list := listOf(slices.Sorted(maps.Keys(configs)), func(name string) object { return configs[name] })
 		sendList(w, "KafkaTopicConfigList", req.URL.Path, list)
 	})
 	s.topic(api, "GET "+cluster+"/topics/{topic_name}/configs/{name}", func(w http.ResponseWriter, req *http.Request, id, topic string) {
@@ -402,6 +397,15 @@ func partitionData(cluster, topic string, p int) object {
 		"cluster_id": cluster, "topic_name": topic, "partition_id": p,
 		"replicas": related(self + "/replicas"), "reassignment": related(self + "/reassignment"),
 	}
+}
+
+// listOf returns the JSON array that shows some items. It is never null.
+func listOf[Item, Shown any](items []Item, show func(Item) Shown) []Shown {
+	list := make([]Shown, len(items))
+	for i, item := range items {
+		list[i] = show(item)
+	}
+	return list
 }
 
 func sendList(w http.ResponseWriter, kind, self string, data []object) {
