@@ -4,6 +4,7 @@
 package boltstore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -97,13 +98,8 @@ var _ kv.Backend = (*Store)(nil)
 // a new, empty store. If the file is deleted or replaced, Commit fails with an error that
 // matches [fs.ErrNotExist], but the records can still be read until Close.
 func Open(path string, opts *Options) (*Store, error) {
-	var o Options
-	if opts != nil {
-		o = *opts
-	}
-	if o.Timeout == 0 {
-		o.Timeout = time.Second
-	}
+	o := *cmp.Or(opts, &Options{})
+	o.Timeout = cmp.Or(o.Timeout, time.Second)
 	o.Timeout = max(o.Timeout, 1) // bbolt would wait for ever with 0
 	if o.MaxHistory <= 0 {
 		o.MaxHistory = 16384

@@ -14,6 +14,7 @@
 package etcdstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -102,22 +103,15 @@ func Open(client *clientv3.Client, opts *Options) (*Store, error) {
 	if client == nil {
 		return nil, fmt.Errorf("%w: etcdstore: no client", kv.ErrMisuse)
 	}
-	var o Options
-	if opts != nil {
-		o = *opts
-	}
-	if o.Prefix == "" {
-		o.Prefix = "clusterlink/"
-	}
+	o := *cmp.Or(opts, &Options{})
+	o.Prefix = cmp.Or(o.Prefix, "clusterlink/")
 	if o.AttemptTimeout <= 0 {
 		o.AttemptTimeout = 3 * time.Second
 	}
 	if o.MaxAttempts <= 0 {
 		o.MaxAttempts = 20
 	}
-	if o.Patience == 0 {
-		o.Patience = 2 * time.Second
-	}
+	o.Patience = cmp.Or(o.Patience, 2*time.Second)
 
 	s := &Store{client: client, prefix: o.Prefix, attemptTimeout: o.AttemptTimeout, maxAttempts: o.MaxAttempts, patience: o.Patience}
 	s.life, s.end = context.WithCancel(context.Background())
