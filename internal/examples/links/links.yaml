@@ -1,6 +1,6 @@
 clusters:
-  lkc-east: ${EAST_URL}
-  lkc-west: ${WEST_URL}
+  lkc-east: {url: "${FROM_URL}", key: "${FROM_KEY}", secret: "${FROM_SECRET}"}
+  lkc-west: {url: "${TO_URL}", key: "${TO_KEY}", secret: "${TO_SECRET}"}
 links:
   dr:
     halves:
