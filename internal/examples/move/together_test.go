@@ -15,6 +15,9 @@ import (
 
 // moveTogether moves several links as one, with a checkpoint for each in the folder dir.
 func (s *site) moveTogether(ctx context.Context, specs []procedure.Spec, dir string) error {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.RemoveAll(dir+"-done")); err != nil {
+		return err
+	}
 	siteOf := func(link string) *site {
 		return &site{client: s.client, endpoints: s.endpoints, apps: s.apps, file: filepath.Join(dir, link+".json")}
 	}
@@ -57,7 +60,7 @@ func TestTwoLinksMoveTogetherAcrossRestarts(t *testing.T) {
 			{Kind: procedure.SwitchOver, Link: "pay", From: "east", To: "west", AllTopics: true},
 		}
 
-		dir, err := t.TempDir(), context.DeadlineExceeded
+		dir, err := filepath.Join(t.TempDir(), "checkpoints"), context.DeadlineExceeded
 		for runs := 0; errors.Is(err, context.DeadlineExceeded) && runs < 100; runs++ {
 			ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 			err = s.moveTogether(ctx, specs, dir)
