@@ -143,7 +143,7 @@ func BenchmarkBody(b *testing.B) { benchmarkBodies(b, bodies(b)) }
 // BenchmarkCleanBody is the same of bodies in which there is nothing to remark.
 func BenchmarkCleanBody(b *testing.B) { benchmarkBodies(b, cleanBodies(b)) }
 
-// BenchmarkRealBody is the same of the requests of the corpus. About half of them have a problem.
+// BenchmarkRealBody is the same of the requests of the corpus. Two thirds of them have a problem.
 func BenchmarkRealBody(b *testing.B) { benchmarkBodies(b, realBodies(b)) }
 
 func benchmarkBodies(b *testing.B, bodies []body) {

@@ -188,7 +188,8 @@ func (s *stops) Applied(_ context.Context, _ store.RecordKind, event string) {
 	}
 }
 
-// hostedBy measures a failover in a process whose host is fetching all topics.
+// hostedBy measures a failover in a process whose host is fetching all topics. It also reports what the host's first
+// start has cost until then.
 func hostedBy(openEast openHost) func(*testing.B, failoverBackend, int) expense {
 	return func(b *testing.B, on failoverBackend, topics int) expense {
 		backend := on.open(b)
@@ -203,10 +204,14 @@ func hostedBy(openEast openHost) func(*testing.B, failoverBackend, int) expense 
 		ctx, cancel := context.WithCancel(b.Context())
 		defer cancel()
 		ended := make(chan error, 1)
-		go func() { ended <- run(ctx) }()
-		for fetching.Load() < int64(topics) && len(ended) == 0 {
-			time.Sleep(10 * time.Millisecond)
-		}
+		start := expenseOf(func() {
+			go func() { ended <- run(ctx) }()
+			for fetching.Load() < int64(topics) && len(ended) == 0 {
+				time.Sleep(10 * time.Millisecond)
+			}
+		})
+		b.ReportMetric(float64(start.elapsed), "start-ns")
+		b.ReportMetric(float64(start.computed), "start-cpu-ns")
 
 		spent := expenseOf(func() {
 			requestFailover(b, c)
