@@ -290,14 +290,49 @@ func TestALossThatFallsWithinTheConsentNeedsNoNewOne(t *testing.T) {
 	r.wantEffects("stop t0 on east", "stop t1 on east", "truncate-and-restore[t0 t1]")
 }
 
-// Its applications are stopped on To already.
-func TestARestoreThatHasCalledStopGoesOnBesideANewLoss(t *testing.T) {
+func TestAnOldCountOfZeroStopsNothing(t *testing.T) {
+	for name, delay := range map[string]func(*rig){
+		"another topic awaits its consent": func(r *rig) { r.step(); r.acceptLosses() },
+		"Stop has failed": func(r *rig) {
+			r.must(r.p.AcceptLoss("t0", 7))
+			r.fail("stop")
+			r.step()
+			r.intercept = nil
+			r.restart()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := drill(t)
+			r.begin(specOf(procedure.Restore, west))
+			delay(r)
+			r.w.Produce(east, "t1", 1)
+			r.wantWait("loses-records", false)
+			r.wantWaits("loses-records t1!")
+			r.finish()
+		})
+	}
+}
+
+func TestARejectedCountConfirmsNoOldOne(t *testing.T) {
 	r := drill(t)
-	r.begin(namedSpec(procedure.Restore, west, "t1"))
-	r.fail(":truncate-and-restore")
+	r.begin(specOf(procedure.Restore, west))
 	r.step()
-	r.intercept, r.effects = nil, nil
-	r.must(r.p.Revise(t.Context(), r, specOf(procedure.Restore, west), r.w.Now()))
+	r.acceptLosses()
+	r.replace("validate_only", `"error_message":null`, `"error_message":"no"`)
+	r.wantWait("rejected", false)
+}
+
+func TestEachBatchHasANewCountBeforeItsStop(t *testing.T) {
+	r := newRig(t, 102)
+	r.isQuiet = true
+	r.do(procedure.Failover, east)
+	r.begin(specOf(procedure.Restore, west))
+	r.fail("stop")
 	r.step()
-	r.wantEffects("truncate-and-restore[t1]")
+	r.intercept = nil
+	r.runsOn["t98"], r.runsOn["t99"] = east, east // the second batch
+	r.w.Produce(east, "t99", 1)
+	if r.step(); r.runsOn["t98"] != east || r.runsOn["t99"] != east {
+		t.Errorf("the effects are %q", r.effects)
+	}
 }
