@@ -9,7 +9,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm/internal/rest"
 )
 
-// This file has what a planned procedure checks before it stops the applications. It stops all of them or none.
+// This file has what a procedure checks before it stops the applications. A planned one stops all of them or none.
 
 // needsChecks reports whether a planned procedure has something to stop that is not being reversed already.
 func (s *step) needsChecks() bool {
@@ -91,6 +91,20 @@ func (s *step) rehearse(ctx context.Context) error {
 	passed, err := s.request(ctx, action{verb: s.spec.Kind.verb(), isDryRun: true}, open)
 	setRehearsed(passed, true)
 	s.isReady = len(passed) == len(open)
+	return err
+}
+
+// rehearseUnseen is the only check of a failover. A topic whose status is UNKNOWN may be an old copy, whose applications
+// must not stop. The dry run rejects such a topic, because it has stopped already.
+func (s *step) rehearseUnseen(ctx context.Context) error {
+	unseen := s.where(func(it *item) bool { return it.isUnseen && it.awaitsStop() && it.need == needsVerb })
+	for _, it := range unseen {
+		it.need = needsNothing
+	}
+	passed, err := s.request(ctx, action{verb: s.spec.Kind.verb(), isDryRun: true}, unseen)
+	for _, it := range passed {
+		it.need = needsVerb
+	}
 	return err
 }
 

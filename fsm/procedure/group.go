@@ -125,6 +125,7 @@ func (g group) prepare(ctx context.Context) {
 			s.check(ctx)
 			checked = append(checked, s)
 		default:
+			s.report(s.rehearseUnseen(ctx))
 			s.isReady = true
 		}
 	}

@@ -103,8 +103,8 @@ func TestATopicIsJudgedWhenItsStatusIsFirstSeen(t *testing.T) {
 		t.Run(name+", and old", func(t *testing.T) {
 			r := begun(t, time.Hour)
 			r.wantWaits("not-restored t1!")
-			if r.runsOn["t0"] != west || r.runsOn["t1"] == west {
-				t.Fatalf("the applications run on %v, want only t0 on west", r.runsOn)
+			if r.runsOn["t0"] != west || r.runsOn["t1"] != east {
+				t.Fatalf("the applications run on %v, want t0 on west, and t1 on east", r.runsOn)
 			}
 			r.must(r.p.AcceptAsIs("t1"))
 			r.finish()
