@@ -26,7 +26,8 @@ func ExampleMachine() {
 		return
 	}
 
-	half, seen := fsm.HalfState{Health: fsm.Healthy}, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true}
+	var storedLoss link.LossKind // of the topic; it has none
+	half, seen := fsm.HalfState{Health: fsm.Healthy}, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true, Loss: storedLoss}
 	for _, name := range []fsm.Event{fsm.EventFailover, fsm.EventPromote, fsm.EventDrained, fsm.EventResume} {
 		e := fsm.DeriveMirrorEvent(fsm.MirrorEvent{Name: name, Offsets: []int64{42}}, topic.MirrorState(), half, fsm.HalfConfigOf(nil), seen)
 		if _, err := topic.FireMirror(context.Background(), e); err != nil {
