@@ -141,3 +141,43 @@ func (g *graphCheck) collision(short, long *mirrored) (ofShort, ofLong string, f
 	}
 	return "", "", false
 }
+
+// namedClashes finds the errors of [graphCheck.owners] and [graphCheck.collisions] among the links that those have not
+// compared. These errors are about topics that are mirrored on request, so an index of the names finds them without a limit.
+func (g *graphCheck) namedClashes() {
+	type slot struct{ cluster, key string }
+	type claim struct {
+		*flow
+		topic string
+	}
+	first := map[slot]claim{}
+
+	for i := range g.flows {
+		f := &g.flows[i]
+		if f.To == "" || f.From == f.To || f.asked == nil {
+			continue
+		}
+		for _, x := range f.asked.in {
+			if x.begins || !f.asked.fits(x.text) {
+				continue
+			}
+			at := slot{f.To, kafkaname.CollisionKey(f.Prefix + x.text)}
+			earlier, isTaken := first[at]
+			if !isTaken {
+				first[at] = claim{f, x.text}
+				continue
+			}
+			if earlier.flow == f || f.clashes {
+				continue
+			}
+
+			paths := pathText(earlier.topic, earlier.flow) + "; " + pathText(x.text, f)
+			if earlier.Prefix+earlier.topic == f.Prefix+x.text {
+				g.addProblem(ruleGraphOwner, f, kNone, "two links mirror the same topic: "+paths)
+			} else {
+				g.addProblem(ruleGraphCollision, f, kNone, "the names of two mirror topics differ only in dots and underscores: "+paths)
+			}
+			f.noteClash(true)
+		}
+	}
+}

@@ -130,6 +130,24 @@ func TestGraphOfAMesh(t *testing.T) {
 	}
 }
 
+func TestGraphFindsClashesOfNamedTopicsBeyondItsLimit(t *testing.T) {
+	links := make([]GraphLink, 2000)
+	for i := range links {
+		links[i] = GraphLink{Name: fmt.Sprint("l", i), From: fmt.Sprint("c", i), To: "hub", Mirrors: []string{fmt.Sprint("orders.", i)}}
+	}
+	links[1998].Mirrors = []string{"orders.1990"}
+	links[1999].Mirrors = []string{"orders_1991"}
+
+	var got []string
+	for _, p := range Graph(links) {
+		got = append(got, fmt.Sprint(p.Code, " at ", p.Pointer))
+	}
+	want := []string{"graph-topic-taken at /links/1998", "graph-topics-collide at /links/1999", "too-many-problems at "}
+	if !slices.Equal(got, want) {
+		t.Errorf("the problems are %q, want %q", got, want)
+	}
+}
+
 func BenchmarkGraph(b *testing.B) {
 	for _, n := range []int{5, 20} {
 		g := mesh(n)
