@@ -7,6 +7,29 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
+// The cure of the rule would not help in these cases.
+func TestHintsFitTheRequest(t *testing.T) {
+	for name, tc := range map[string]struct {
+		problems Problems
+		want     string
+	}{
+		"an empty change of configs": {
+			ProblemsOf(link.DecodeAlterConfigsRequest(nil).Findings()), "Send a JSON object with the member data.",
+		},
+		"half of a surrogate pair": {
+			Create(link.DecodeCreateRequest([]byte(`{"source_cluster_id":"\ud800 and more"}`)), nil),
+			"Add the other half of the pair, or write the character without an escape.",
+		},
+		"a name of two dots": {Create(nil, &Options{Name: ".."}), "Add a letter or a digit to the name."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if len(tc.problems) == 0 || tc.problems[0].Hint != tc.want {
+				t.Errorf("the problems are %+v, want the hint %q first", tc.problems, tc.want)
+			}
+		})
+	}
+}
+
 // Hints name what is meant, where that can be told.
 func TestHintsNameWhatIsMeant(t *testing.T) {
 	for _, c := range []struct{ key, value, hint string }{
