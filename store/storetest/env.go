@@ -141,7 +141,7 @@ func (e *Env) Start(ctx context.Context, cluster string, topics []string) error 
 // Save stores a value in place of the last one. Only this value survives a restart.
 func (e *Env) Save(ctx context.Context, value []byte) error {
 	return e.locked(ctx, func(r *run) error {
-		return r.call(atSave, "save", func() { r.saved = bytes.Clone(value) })
+		return r.call(atSave, "save", func() { r.save(value) })
 	})
 }
 

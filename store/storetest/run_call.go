@@ -81,6 +81,7 @@ func (r *run) killPrimary() {
 			a.wasUnrestored = true
 			a.hasArrived = r.isWritable(r.to, a)
 		}
+		a.mayLookUnrestored = r.isRestored(a) && !a.hasSavedRestored
 	}
 	r.procedure, r.maxLoss = Failover, 0
 	r.kill()
@@ -105,6 +106,14 @@ func (r *run) call(kind, what string, do func()) error {
 	do()
 	r.endCall(m)
 	return nil
+}
+
+// save stores the value of the client.
+func (r *run) save(value []byte) {
+	r.saved = bytes.Clone(value)
+	for _, a := range r.applications {
+		a.hasSavedRestored = a.wasShownRestored
+	}
 }
 
 // request is a request of the client.
@@ -200,6 +209,7 @@ func (r *run) send(q *request) (*answer, error) {
 	}
 	r.observe()
 	r.noteLags(q, reply) // after observe, which learns of new topics
+	r.noteShownRestores(q, reply, m)
 	checkDeletion()
 
 	r.endCall(m)

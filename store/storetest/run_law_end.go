@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"cmp"
+	"net/http"
 	"slices"
 	"time"
 
@@ -149,6 +150,8 @@ func (r *run) excuseOf(a *application) string {
 		return a.overruledBy
 	case a.wasUnrestored:
 		return "the death of the primary before a restore"
+	case a.mayLookUnrestored && r.mayHaveHiddenRestore && r.status(r.to, a) == link.MirrorActive:
+		return "the death of the primary, which hides the end of a restore"
 	case r.procedure != Failover:
 		return a.endedBy
 	case r.whyOldCopy(a) != "", r.looksLikeOldCopy(a):
@@ -170,6 +173,23 @@ func (r *run) awaitsRestore(a *application) bool {
 	}
 	status := r.status(r.to, a)
 	return fsm.Writable(status) || isBeingRestored(status)
+}
+
+// isRestored reports whether To mirrors a topic again, in a restore or failback.
+func (r *run) isRestored(a *application) bool {
+	return restores(r.procedure) && !a.hasArrived && r.status(r.to, a) == link.MirrorActive
+}
+
+// noteShownRestores notes the restored topics that an answer lists with their status.
+func (r *run) noteShownRestores(q *request, reply *answer, m Mishap) {
+	isListOfTo := q.cluster == r.to && slices.Contains(q.kinds(), atList)
+	showsStatuses := !reply.isDropped && reply.Code == http.StatusOK && !r.hidesStatuses && m.What != unknownStatus
+	if !isListOfTo || !showsStatuses {
+		return
+	}
+	for _, a := range r.applications {
+		a.wasShownRestored = a.wasShownRestored || r.isRestored(a)
+	}
 }
 
 func isBeingRestored(status link.MirrorStatus) bool {
