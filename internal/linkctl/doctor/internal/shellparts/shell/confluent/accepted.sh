@@ -7,7 +7,8 @@ accepted() { # sets the topics aside that $answer rejects, which the exit code o
     *'is being reversed'*)
       hint='If the other cluster stays down, give the reversal up: pause the topic, and then fail it over.'
       hint="$hint The source of a reversal rejects the pause. There, the last resort is to delete the link by the REST API with force=true,"
-      hint="$hint which makes all its mirror topics ordinary, writable topics. The steps: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/RECOVERY.md#a-reversal-waits"
+      hint="$hint which makes all its mirror topics ordinary, writable topics."
+      hint="$hint The steps: https://github.com/clusterlink-go/clusterlink/blob/main/internal/docs/RECOVERY.md#a-reversal-waits"
       ;;
     *'the logs have diverged'* | *'did not stop later'* | *'restore was withdrawn'*)
       hint='Compare both topics, and decide which to keep. Save the records that only the other one has.'
