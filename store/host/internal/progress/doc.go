@@ -5,7 +5,8 @@
 // Three rules judge it:
 //
 //  1. Under faults and overload, only safety counts. A topic has one writer, and keeps its records and offsets, also in a
-//     promotion (roles_test.go, records_test.go). Each reason names an injected fault or an operator's act (reasons_test.go).
+//     promotion; a failover keeps the offset that both clusters had (roles_test.go, records_test.go). The code of each reason
+//     names an injected fault or an operator's act; INTERNAL_ERROR and UNKNOWN may stand for any fault (reasons_test.go).
 //  2. Then everything is healed, also a slow store, and all work must end within one fixed limit (end_test.go). In a third
 //     of the runs the other clusters stay dead, and each failover must end.
 //  3. Only on a quick store are statuses and speed judged (status_test.go), and the calls of Options.Changed complete. A call
@@ -34,5 +35,6 @@
 //	go run ./internal/check -deep=progress    # 3000 seeds that begin with the date, and the planted faults
 //	RAPID_SEED=57 RAPID_CHECKS=1 go test ./store/host/internal/progress -run 'Progress$' -progress.log -progress.shrink
 //
+// RAPID_CHECKS also chooses the large size, and -rapid.checks the small one, so repeat a failure with the command that it names.
 // A seed fixes the scenario, but not the order of goroutines within an instant, so add -count to repeat a rare failure.
 package progress

@@ -41,6 +41,8 @@ var faults = []fault{
 	{"a promotion does not copy its last records", []edit{skipsCopy("d.mirror.State.Verb == fsm.Promoting")}},
 	{"a promotion has no last sync", []edit{{inTasks, "Duty.SyncLast", "if d.origin.Mirror().State.Verb == fsm.Promoting { return nil }"}}},
 	{"a reversal has no last sync", []edit{{inTasks, "Duty.SyncLast", "if d.origin.Mirror().State.Verb != fsm.Promoting { return nil }"}}},
+	{"a failover commits an old offset", []edit{{inTasks, "failovers.writeAll", `
+		for _, list := range [][]offsetChange{changes, renewals} { for i := range list { list[i].Offset = min(list[i].Offset, 1) } }`}}},
 	{"a restore does not cut", []edit{{inHost, "duty.truncate", "return job.Mirror.TopicID, nil"}}},
 
 	// Reasons.
