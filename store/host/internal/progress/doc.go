@@ -35,6 +35,5 @@
 //	go run ./internal/check -deep=progress    # 3000 seeds that begin with the date, and the planted faults
 //	RAPID_SEED=57 RAPID_CHECKS=1 go test ./store/host/internal/progress -run 'Progress$' -progress.log -progress.shrink
 //
-// RAPID_CHECKS also chooses the large size, and -rapid.checks the small one, so repeat a failure with the command that it names.
 // A seed fixes the scenario, but not the order of goroutines within an instant, so add -count to repeat a rare failure.
 package progress

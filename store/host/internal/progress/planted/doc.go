@@ -8,7 +8,4 @@
 // until one fails, and requires that this seed passes without the fault.
 //
 // Without the flag, the test only checks that the functions exist. If you rename one, change its fault too.
-//
-// To add a fault, add a row to the table in faults_test.go. To run only that one, pass its name to -run, after
-// TestProgressFindsEachFault and a slash.
 package planted
