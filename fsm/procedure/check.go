@@ -11,7 +11,7 @@ import (
 
 // This file has what a procedure checks before it stops the applications. A planned one stops all of them or none.
 
-// needsChecks reports whether a planned procedure has something to stop that is not being reversed already.
+// needsChecks reports whether a planned procedure must still stop the applications of a topic that is not being reversed.
 func (s *step) needsChecks() bool {
 	isOpen := func(it *item) bool { return it.awaitsStop() && it.need != needsStop }
 	return s.spec.Kind != Failover && slices.ContainsFunc(s.items, isOpen)

@@ -12,10 +12,10 @@ import (
 //   - None restores until all losses are accepted.
 //   - None stops applications on From until all are ready.
 //   - None requests its verb until all have stopped.
-//   - None starts applications while a topic is on its way. A topic that is stuck after the stop holds up no other.
+//   - None starts applications while a topic is on its way. They don't wait for a topic that is stuck after the stop.
 //
-// A failover, and a procedure that is given up, waits for no other. Once one is given up, the other planned ones wait
-// until they are too.
+// A failover does not wait for other procedures, nor does a procedure that is given up. Once one procedure is given up,
+// the other planned ones wait until you give them up too.
 //
 // The links need different names. envOf returns the Env of a link, whose Save must keep a value for each link. Nothing
 // else needs to be stored. Begin or load all procedures before the first call, and keep all values until StepTogether
@@ -61,7 +61,7 @@ type group []*step
 
 func newGroup(procedures []*Procedure, envOf func(link string) Env, now time.Time) (group, error) {
 	if len(procedures) == 0 {
-		return nil, lasting(CodeInvalid, "there is no procedure")
+		return nil, lasting(CodeInvalid, "StepTogether needs at least one procedure")
 	}
 	var g group
 	hasLink := map[string]bool{}

@@ -67,8 +67,8 @@ func (s *step) listFrom(ctx context.Context) (listing, error) {
 	return from, err
 }
 
-// readHalvesAgain follows a Stop, which can take minutes. A reversal on a half that has broken meanwhile would leave
-// the topics read-only on both clusters.
+// readHalvesAgain reads both halves after a Stop, which can take minutes. A reversal on a half that has broken meanwhile
+// would leave the topics read-only on both clusters.
 func (s *step) readHalvesAgain(ctx context.Context) error {
 	if !s.spec.Kind.reverses() {
 		return nil
@@ -84,8 +84,8 @@ func (s *step) readHalvesAgain(ctx context.Context) error {
 // maxExplained is how many topics a step asks for their errors. Each needs a request, which can prolong the stop.
 const maxExplained = 10
 
-// explain asks why topics are pending or behind, first those whose applications are stopped. If all that it asks show
-// errors, it assumes the same of the others.
+// explain asks why topics are pending or behind, and begins with the topics whose applications are stopped. If each answer
+// shows errors, it assumes that the remaining topics have errors too.
 func (s *step) explain(ctx context.Context) error {
 	due := slices.Concat(
 		s.where(func(it *item) bool { return it.explainedOn != "" && it.phase != running && !s.hasAdvanced(it) }),
