@@ -111,12 +111,14 @@ func cureOf(of, code, message string) string {
 	return cureOfGroupInUse(message)
 }
 
-// isAboutGroupAhead reports whether a server of this library leaves a group alone, whose consumers may have stopped.
+// isAboutGroupAhead reports whether a message of this library's server is about a group that is further here than on the
+// source. The group's consumers may have stopped already.
 func isAboutGroupAhead(message string) bool {
 	return strings.Contains(message, "further here than on the source")
 }
 
-// isAboutHeldACLs reports whether a server of this library holds changes of ACLs back, because no mirror topic copies.
+// isAboutHeldACLs reports whether a message of this library's server is about changes of ACLs that it does not apply,
+// because no mirror topic copies.
 func isAboutHeldACLs(message string) bool {
 	return strings.Contains(message, "while no mirror topic was copied")
 }

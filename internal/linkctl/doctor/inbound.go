@@ -14,7 +14,8 @@ const cureInbound = "Check the half on the other cluster, because this half is I
 	"cluster_link_id, and be able to connect. If it is missing, create it. If it has another id, delete it and create it " +
 	"again; if that half has mirror topics, promote them there first, and then mirror them again from the start."
 
-// warnOfLateInbound is for a half that a plan creates. An INBOUND half can't ask for the link's id, so it must come first.
+// warnOfLateInbound adds a warning if a plan creates an INBOUND half after the other half. An INBOUND half can't ask for
+// the link's id, so it must come first.
 func (p *planner) warnOfLateInbound(item *reader.Item) {
 	if item.Request.ConnectionMode() != link.ConnectionInbound || p.healthOfOtherHalf(item.Name) == nil {
 		return

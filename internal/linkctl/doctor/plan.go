@@ -225,7 +225,7 @@ func (p *planner) findWrongOthers() {
 	}
 }
 
-// healthOfOtherHalf returns nil unless a listing shows the other half of a link.
+// healthOfOtherHalf returns the health of a link's other half, or nil if no listing shows that half.
 func (p *planner) healthOfOtherHalf(linkName string) *health {
 	h := p.otherHealth[linkName]
 	if h == nil || !p.isOtherListed(linkName) || h.other.Match(p.cluster) == identity.Different {

@@ -161,8 +161,10 @@ func (p *planner) planTopic(m *mirror) {
 	}
 	pair := p.pair(m)
 	failsBack := fsm.Writable(pair.Local.Status) && (m.goal == fsm.GoalSource || m.goal == fsm.GoalMirror)
-	if failsBack && !p.isMirrored(m, pair) && !p.checkLoss(m) {
-		return
+	if failsBack && !p.isMirrored(m, pair) {
+		if !p.checkLoss(m) {
+			return
+		}
 	}
 
 	stops := m.goal == fsm.GoalWritable || m.goal == fsm.GoalSource || m.goal == fsm.Goal(link.MirrorStopped)
@@ -180,7 +182,7 @@ func (p *planner) planTopic(m *mirror) {
 		p.reportNoWay(m, err)
 		return
 	}
-	if !p.mayFollow(m, pair.Peer.Status, r) || !p.mayFailOver(m, r) || p.isHeldUp(m, r) || p.reversesOntoBrokenHalf(m, r) {
+	if !p.checkRoute(m, pair.Peer.Status, r) {
 		return
 	}
 	p.warnOfDamage(m, r)
@@ -209,6 +211,20 @@ func (p *planner) planTopic(m *mirror) {
 			p.steps[i].urgent = true
 		}
 	}
+}
+
+// checkRoute reports whether the plan may use a route. If not, it adds a finding for the first reason.
+func (p *planner) checkRoute(m *mirror, peer link.MirrorStatus, r *route) bool {
+	if !p.mayFollow(m, peer, r) {
+		return false
+	}
+	if !p.mayFailOver(m, r) {
+		return false
+	}
+	if p.isHeldUp(m, r) {
+		return false
+	}
+	return !p.reversesOntoBrokenHalf(m, r)
 }
 
 func (p *planner) reportUnclearOutage(linkName string) {
