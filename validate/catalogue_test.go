@@ -22,6 +22,7 @@ var update = flag.Bool("update", false, "add new codes to testdata/codes.golden"
 var inferredErrors = map[link.Code]string{
 	codes.MalformedTooLong: "a limit of this library, which the decoder documents",
 	codes.MalformedTooMany: "a limit of this library, which the decoder documents",
+	codes.GraphTooLarge:    "not everything was checked, so the answer can't be yes",
 	codes.DuplicateMember:  "JSON leaves open which one counts, so nothing can be decided",
 	codes.MalformedNoLink:  "there is nothing to check, so the answer can't be yes",
 	ruleBelowZero.Code:     "an interval below zero is none, whatever its minimum is",

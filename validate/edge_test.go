@@ -150,10 +150,16 @@ func star(n int) (links []GraphLink) {
 // Some hundred links are all compared with each other; of thousands not all are, and
 // that is said.
 func TestGraphTellsWhatItLeavesOut(t *testing.T) {
-	for n, want := range map[int]*Rule{700: ruleGraphContested, 5000: ruleTooMany} {
+	for n, want := range map[int]*Rule{700: ruleGraphContested, 5000: ruleGraphTooLarge} {
 		if problems := Graph(star(n)); len(problems) != 1 || problems[0].Code != want.Code {
 			t.Errorf("%d links: %v", n, problems)
 		}
+	}
+}
+
+func TestAGraphThatWasNotComparedCompletelyIsNotValid(t *testing.T) {
+	if problems := Graph(star(5000)); problems.Valid() {
+		t.Errorf("the result is valid: %v", problems)
 	}
 }
 

@@ -142,7 +142,7 @@ func TestGraphFindsClashesOfNamedTopicsBeyondItsLimit(t *testing.T) {
 	for _, p := range Graph(links) {
 		got = append(got, fmt.Sprint(p.Code, " at ", p.Pointer))
 	}
-	want := []string{"graph-topic-taken at /links/1998", "graph-topics-collide at /links/1999", "too-many-problems at "}
+	want := []string{"graph-topic-taken at /links/1998", "graph-topics-collide at /links/1999", "graph-too-large at "}
 	if !slices.Equal(got, want) {
 		t.Errorf("the problems are %q, want %q", got, want)
 	}

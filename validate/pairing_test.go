@@ -76,7 +76,7 @@ func TestPairingRows(t *testing.T) {
 	}
 	// What concerns two halves or several links is about one of the rows, or was
 	// found beside them.
-	beside := map[link.Code]string{rulePairTwins.Code: "a slip with files", ruleGraphCollision.Code: "a rule of Kafka", rulePairRetention.Code: "follows from the sync of configs"}
+	beside := map[link.Code]string{rulePairTwins.Code: "a slip with files", ruleGraphCollision.Code: "a rule of Kafka", rulePairRetention.Code: "follows from the sync of configs", ruleGraphTooLarge.Code: "a limit of this library"}
 	var all string
 	for _, codes := range pairingRows {
 		all += " " + codes + " "

@@ -33,10 +33,15 @@ func linksIntoOneCluster(n int) []validate.GraphLink {
 
 // BenchmarkGraph checks all links into one cluster together. With 2000, the check reaches its limit of work.
 func BenchmarkGraph(b *testing.B) {
-	for _, n := range []int{20, 200, 2000} {
+	const atLimit = 2000
+	for _, n := range []int{20, 200, atLimit} {
 		links := linksIntoOneCluster(n)
 		measure(b, fmt.Sprint(n), func(int) error {
-			return validate.Graph(links).Err()
+			problems := validate.Graph(links)
+			if n == atLimit && len(problems) == 1 && problems[0].Code == "graph-too-large" {
+				return nil
+			}
+			return problems.Err()
 		})
 	}
 }

@@ -83,6 +83,7 @@ var noCase = map[link.Code]string{
 	"kafka-mirror-command":           "it is about cluster mirrors: internal/linkctl/cli runs its example",
 	"kafka-mirror-refused-in-state":  "it is about cluster mirrors: internal/linkctl/cli runs its example",
 	"kafka-mirror-needs-state":       "it is about cluster mirrors: internal/linkctl/cli runs its example",
+	codes.GraphTooLarge:              "it takes thousands of links",
 	"too-many-problems":              "it takes a thousand problems",
 }
 

@@ -47,7 +47,7 @@ func TestExamples(t *testing.T) {
 }
 
 // What is wrong a thousand times is listed a thousand times, and then once more
-// that there is more. These rules alone have no example.
+// that there is more. These rules and graph-too-large alone have no example.
 func TestTooMany(t *testing.T) {
 	var configs, members []string
 	for i := range max(link.MaxFindings, 1000) + 2 {
@@ -70,7 +70,7 @@ func TestTooMany(t *testing.T) {
 		}
 	}
 	for _, r := range validate.Rules() {
-		if r.Example == "" && r.Code != "too-many-problems" && r.Code != "malformed-too-many" {
+		if r.Example == "" && r.Code != "too-many-problems" && r.Code != "malformed-too-many" && r.Code != "graph-too-large" {
 			t.Errorf("%s has no example", r.Code)
 		}
 	}

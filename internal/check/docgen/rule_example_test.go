@@ -43,6 +43,7 @@ type ruleExample struct {
 
 // longExamples describes the examples that are too long to be a part of their rule.
 var longExamples = map[string]string{
+	"graph-too-large":    "2 000 links without a prefix into one cluster",
 	"malformed-too-many": "a file with more than 10 000 definitions",
 	"too-many-problems":  "a request with thousands of unknown configs",
 }

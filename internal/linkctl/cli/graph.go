@@ -49,9 +49,6 @@ func runGraph(e *env, fs *flag.FlagSet) action {
 		g.check(o, at)
 		g.addRequestedMirrors(o, list)
 		lint.HideSecrets(g.list)
-		if g.partial {
-			e.tell("there are too many cluster mirrors to compare them all, or their expressions are too long: check fewer files at once")
-		}
 		if drawing, drawn := drawings[*o.format]; drawn { // the problems are on stderr
 			newText(&env{out: &output{w: e.errs}, errs: e.errs}).list(o, g.list)
 			e.print(g.draw(&drawing))

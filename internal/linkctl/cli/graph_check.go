@@ -18,8 +18,6 @@ type graph struct {
 	links []validate.GraphLink
 	// modesUnread says for each definition whether its modes are assumed.
 	modesUnread []bool
-	// partial is set if not all cluster mirrors were compared, because there are too many.
-	partial bool
 }
 
 // check finds the problems between links; each definition gets its own.

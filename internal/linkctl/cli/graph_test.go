@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -54,5 +55,35 @@ func TestDiagramsEscapeNames(t *testing.T) {
 		if _, out, errs := callWith(request, "graph", "--format", format, "-"); !strings.Contains(out, want) {
 			t.Errorf("%s lacks %s:\n%s%s", format, want, out, errs)
 		}
+	}
+}
+
+func TestGraphFailsIfItCannotCompareEverything(t *testing.T) {
+	repeat := func(n int, format string) string {
+		var script strings.Builder
+		for i := range n {
+			fmt.Fprintf(&script, format+"\n", i)
+		}
+		return script.String()
+	}
+	const (
+		create = `cat > %[1]d.config <<END
+auto.create.mirror.topics.enable=true
+auto.create.mirror.topics.filters={"topicFilters":[{"name":"t%[1]d","patternType":"LITERAL","filterType":"INCLUDE"}]}
+END
+confluent kafka link create l%[1]d --cluster lkc-hub --source-cluster lkc-s%[1]d --config %[1]d.config`
+		mirror   = "kafka-cluster-mirrors --bootstrap-server hub:9092 --create --mirror m%d --mirror-config m.properties"
+		settings = "cat > m.properties <<END\nbootstrap.servers=a:9092\ntopics.include=orders\nEND\n"
+	)
+	for name, script := range map[string]string{
+		"links":           repeat(2000, create),
+		"cluster mirrors": settings + repeat(100, mirror),
+	} {
+		t.Run(name, func(t *testing.T) {
+			code, out, errs := call("graph", tree(t, "a.sh", script))
+			if code != exitInvalid || !strings.Contains(out, "error: there are too many") {
+				t.Errorf("exit %d, want %d and the error graph-too-large:\n%.1000s%s", code, exitInvalid, out, errs)
+			}
+		})
 	}
 }

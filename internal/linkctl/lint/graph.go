@@ -3,6 +3,7 @@ package lint
 import (
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/dryrun"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/evidence"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -23,7 +24,7 @@ func GraphProblems(links []validate.GraphLink, isAssumed func(validate.GraphLink
 	}
 	for _, p := range all {
 		doubt := evidence.Mode
-		if certain[identity(p)] {
+		if certain[identity(p)] || p.Code == codes.GraphTooLarge {
 			doubt = evidence.None
 		}
 		weighed = append(weighed, evidence.Weigh(validate.Problems{p}, doubt)...)
