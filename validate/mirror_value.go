@@ -71,7 +71,7 @@ func (m *mirrorCheck) configValue(e *link.Config, at place) {
 		if !m.literal && rule != ruleOutOfBounds && rule != ruleTopicValueNewer {
 			rule = ruleValueUnknown // in a file, any text can be a placeholder
 		}
-		m.add(rule, at, e.Name+" is "+show(v)+", which "+what, hint)
+		m.add(rule, at, e.Name+" is "+showWordOrNumber(v)+", which "+what, hint)
 	}
 	switch config.Type {
 	case link.TypeBoolean:

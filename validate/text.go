@@ -106,14 +106,6 @@ func keyMaterial(name string) bool {
 	return len(name) > longName || strings.HasSuffix(name, "=") && !strings.ContainsAny(name, "_- ") || len(name) >= longWord && upper && lower && digit
 }
 
-// show returns a value of the key for a message.
-func (s *spec) show(v string) string {
-	if s.key.Sensitive {
-		return notShown
-	}
-	return show(v)
-}
-
 // list joins words like "a, b or c".
 func list(words []string) string {
 	if len(words) < 2 {

@@ -81,8 +81,8 @@ resource "confluent_kafka_mirror_topic" "m" {
 
 func TestOtherValuesAreShownBesideASecret(t *testing.T) {
 	for _, value := range []string{"MkU3OEVBNTcwNTJENDM2Qg", "lkc-east12", "5f0e0b1c-6a55-4c3e-9d0a-2f6b8c1d7e42", "orders-of-the-shop-in-the-west-of-europe-v2", "kafka.corp.net"} {
-		script := "PASSWORD=kafka; CREDS=lkc-east12.env; V=" + value + "\nkafka-configs --alter --cluster-link dr --add-config acl.sync.ms=$V"
-		if _, out, _ := callWith(script, "check", "--input", "cli", "-"); !strings.Contains(out, `acl.sync.ms is "`+value+`"`) {
+		script := "PASSWORD=kafka; CREDS=lkc-east12.env; V=" + value + "\nconfluent kafka link create dr --cluster lkc-bb22 --source-cluster lkc-aa11 --config bootstrap.servers=$V"
+		if _, out, _ := callWith(script, "check", "--input", "cli", "-"); !strings.Contains(out, `bootstrap.servers contains "`+value+`"`) {
 			t.Errorf("%s is not shown:\n%s", value, out)
 		}
 	}
