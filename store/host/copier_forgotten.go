@@ -128,7 +128,8 @@ func (c *Copier) isForgotten(ctx context.Context, topic string) (bool, error) {
 
 	info, err := c.awaitTopic(ctx, topic)
 	state := t.state.Load()
-	if !info.Exists || state == nil || !state.Copying || c.forgotten.past.Load().releases(state) {
+	isCopy := info.Exists && state != nil && state.Copying
+	if !isCopy || c.forgotten.past.Load().releases(state) {
 		return false, err
 	}
 
