@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/validate"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -113,13 +114,12 @@ func splitList(value string) []string {
 	return strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ';' || unicode.IsSpace(r) })
 }
 
-var mechanismName = regexp.MustCompile(`^[\w-]{1,20}$`)
-
-// describeMechanism returns the link's sasl.mechanism for a message. A value that is no name may contain a secret.
+// describeMechanism returns the link's sasl.mechanism for a message. An unknown value may be a misplaced secret.
 func describeMechanism(l *store.Link) string {
+	key, _ := link.LookupKey("sasl.mechanism")
 	switch name := l.ValueOrDefault("sasl.mechanism"); {
-	case !mechanismName.MatchString(name):
-		return "a malformed name"
+	case !slices.Contains(key.Values, strings.ToUpper(name)):
+		return "an unknown name"
 	case l.Value("sasl.mechanism") == "":
 		return name + " (the default)"
 	default:

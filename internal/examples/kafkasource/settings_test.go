@@ -93,7 +93,8 @@ func TestARejectedMechanismIsNamed(t *testing.T) {
 		"is GSSAPI (the default),": nil,
 		"is GSSAPI,":               {"sasl.mechanism", "GSSAPI"},
 		"is OAUTHBEARER,":          {"sasl.mechanism", "OAUTHBEARER"},
-		"is a malformed name,":     {"sasl.mechanism", "PLAIN password=wonder"},
+		"is an unknown name,":      {"sasl.mechanism", "PLAIN password=wonder"},
+		"an unknown name, which":   {"sasl.mechanism", "hunter2"},
 	} {
 		l := newLink(append(configs, "bootstrap.servers", "a:1", "security.protocol", "SASL_PLAINTEXT")...)
 		if _, err := kafkasource.ClientOptions(&l); err == nil || !strings.Contains(err.Error(), want) {
