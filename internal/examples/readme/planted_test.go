@@ -27,10 +27,27 @@ func (f *failureLog) FailNow() {}
 
 func (f *failureLog) Errorf(format string, args ...any) { f.text += fmt.Sprintf(format, args...) }
 
-func TestThePropertyFindsABrokerThatIgnoresAStatus(t *testing.T) {
-	if err := flag.Set("rapid.nofailfile", "true"); err != nil {
-		t.Fatal(err)
+// setFlag changes a flag until the test ends.
+func setFlag(t *testing.T, name, value string) {
+	set := func(value string) {
+		if err := flag.Set(name, value); err != nil {
+			t.Fatal(err)
+		}
 	}
+	before := flag.Lookup(name).Value.String()
+	set(value)
+	t.Cleanup(func() { set(before) })
+}
+
+// drawAsForThePage is for the failures that the page on testing shows. With another seed, a failure can shrink to another
+// case that is as small.
+func drawAsForThePage(t *testing.T) {
+	setFlag(t, "rapid.nofailfile", "true")
+	setFlag(t, "rapid.seed", "1")
+}
+
+func TestThePropertyFindsABrokerThatIgnoresAStatus(t *testing.T) {
+	setFlag(t, "rapid.nofailfile", "true")
 
 	for _, ignored := range []link.MirrorStatus{"PENDING_SETUP_FOR_RESTORE", "PENDING_MIRROR", "STOPPED"} {
 		t.Run(string(ignored), func(t *testing.T) {
@@ -50,11 +67,8 @@ func TestThePropertyFindsABrokerThatIgnoresAStatus(t *testing.T) {
 	}
 }
 
-// The page on testing shows this failure.
 func TestThePropertyFindsAClientThatSkipsPausedTopics(t *testing.T) {
-	if err := flag.Set("rapid.nofailfile", "true"); err != nil {
-		t.Fatal(err)
-	}
+	drawAsForThePage(t)
 	skipsPausedTopics = true
 	defer func() { skipsPausedTopics = false }()
 
@@ -72,11 +86,8 @@ func TestThePropertyFindsAClientThatSkipsPausedTopics(t *testing.T) {
 	}
 }
 
-// The page on testing shows this failure.
 func TestTheKitFindsAStandbyThatKeepsReversals(t *testing.T) {
-	if err := flag.Set("rapid.nofailfile", "true"); err != nil {
-		t.Fatal(err)
-	}
+	drawAsForThePage(t)
 	keepsReversals = true
 	defer func() { keepsReversals = false }()
 
