@@ -234,7 +234,7 @@ func TestAMirrorTopicTakesOverTheStoppedApplicationsOfADeletedOne(t *testing.T) 
 }
 
 func TestAWaitWithStoppedApplicationsNamesTheWayOut(t *testing.T) {
-	const byHand, failOver = "make sure that nothing runs on west, start them by hand, and delete the value", "call Revise with the kind failover"
+	const byHand, failOver = "make sure that nothing runs on west, start them by hand, and delete the checkpoint", "call Revise with the kind failover"
 	answerWith := func(status int) func(*rig) {
 		return func(r *rig) { r.edit = func(string, int, []byte) (int, []byte) { return status, []byte("{}") } }
 	}
