@@ -55,7 +55,7 @@ var linkKeys = keyRows(Key{
 	{
 		Name: "cluster.link.paused", Type: TypeBoolean,
 		Availability: Availability{Products: onPlatform, ListedPlatform: true, MutablePlatform: Yes}, Modes: allModes, Default: "false",
-		Doc:    "While true, this half fetches nothing and runs no sync task, but keeps its mirrors and settings. The other half is not paused.",
+		Doc:    "While true, this half fetches nothing and runs no sync task, but keeps its mirrors and settings; the other half is not paused.",
 		Source: "CPCAP 57; LAB4 README.md:205, 336; LAB15", Confidence: Observed,
 	},
 	{
