@@ -37,6 +37,8 @@ type model struct {
 	copiedWithoutOffsets map[thing]bool
 	openOffsets          map[string]bool
 	stranded             map[offsetAt]stranded
+	// synced has the source's offsets as the sync of each mirror topic has read them last.
+	synced map[offsetAt]int64
 	// openRemotes has the links that were created without the id of the other cluster. A system may learn it.
 	openRemotes map[thing]bool
 	// hasOpenACLs is set once a system may have refused to copy an ACL.
@@ -57,7 +59,7 @@ func (m *model) Reset(context.Context) error {
 		opts: m.opts, world: clustertest.New(),
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
 		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
-		openRemotes: map[thing]bool{}, stranded: map[offsetAt]stranded{},
+		openRemotes: map[thing]bool{}, stranded: map[offsetAt]stranded{}, synced: map[offsetAt]int64{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -82,6 +84,10 @@ func (m *model) changed(cluster string, e *store.WatchEvent) {
 		from = fsm.State(fsm.Absent)
 		delete(m.racedFailures, at)
 		delete(m.copiedWithoutOffsets, at)
+		maps.DeleteFunc(m.synced, func(o offsetAt, _ int64) bool { return o.cluster == cluster && o.topic == at.topic })
+	}
+	if e.Name == string(fsm.EventFailover) {
+		m.noteGroupsAhead(at)
 	}
 	if e.Name == string(fsm.EventFailover) && m.copiedWithoutOffsets[at] {
 		m.openOffsets[at.topic] = true
@@ -157,6 +163,7 @@ func (m *model) Settle(ctx context.Context) error {
 
 	m.noteOpenACLs(ctx) // also before auto-create adds a topic that copies
 	_, err := m.world.Settle(ctx)
+	m.noteSynced()
 	m.noteStrandedCopies()
 	m.noteOpenACLs(ctx)
 	for _, at := range orphans {

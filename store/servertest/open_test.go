@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 )
 
@@ -108,6 +109,42 @@ func TestAStrandedOffsetMayOnlyBeLoweredToTheEnd(t *testing.T) {
 			err := Replay(t.Context(), otherOffset{modelAdmin{right(t)}, c.at, c.offset}, strings.NewReader(calls), nil)
 			if (err == nil) != c.isRight {
 				t.Errorf("with the offset %d and the end %d, Replay returns %v", c.offset, end, err)
+			}
+		})
+	}
+}
+
+// offsetAfterFailover is a right system until a topic is STOPPED. From then on, group g has another offset there.
+type offsetAfterFailover struct {
+	modelAdmin
+	offset int64
+}
+
+func (o offsetAfterFailover) Offsets(ctx context.Context, cluster, group, topic string) ([]int64, error) {
+	if group == "g" && o.mirrors[thing{cluster, "L", topic}].State.Status == link.MirrorStopped {
+		return []int64{o.offset}, nil
+	}
+	return o.modelAdmin.Offsets(ctx, cluster, group, topic)
+}
+
+func TestAFailoverMayLowerAnOffsetOnlyToThatOfTheSource(t *testing.T) {
+	const calls = `
+{"method":"POST","path":"/clusters/west/topics","body":{"topic_name":"T","partitions_count":1}}
+{"method":"POST","path":"/clusters/east/links?link_name=L","body":{"source_cluster_id":"west","configs":[{"name":"bootstrap.servers","value":"west.example.com:9092"},{"name":"consumer.offset.sync.enable","value":"true"},{"name":"consumer.offset.group.filters","value":"{\"groupFilters\":[{\"name\":\"*\",\"patternType\":\"LITERAL\",\"filterType\":\"INCLUDE\"}]}"}]}}
+{"method":"POST","path":"/clusters/east/links/L/mirrors","body":{"source_topic_name":"T"}}
+{"method":"POST","path":"/servertest/admin","body":{"admin":"CommitOffsets","cluster":"west","group":"g","topic":"T","offsets":[1]}}
+{"method":"DELETE","path":"/clusters/west/topics/T"}
+{"method":"POST","path":"/servertest/admin","body":{"admin":"CommitOffsets","cluster":"east","group":"g","topic":"T","offsets":[3]}}
+{"method":"POST","path":"/clusters/east/links/L/mirrors:failover","body":{"mirror_topic_names":["T"]}}`
+
+	for name, c := range map[string]struct {
+		offset  int64
+		isRight bool
+	}{"kept": {3, true}, "the source's": {1, true}, "between them": {2, false}} {
+		t.Run(name, func(t *testing.T) {
+			err := Replay(t.Context(), offsetAfterFailover{modelAdmin{right(t)}, c.offset}, strings.NewReader(calls), nil)
+			if (err == nil) != c.isRight {
+				t.Errorf("with the offset %d, Replay returns %v", c.offset, err)
 			}
 		})
 	}
