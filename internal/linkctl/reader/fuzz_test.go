@@ -77,6 +77,7 @@ func FuzzReadJSON(f *testing.F) {
 func FuzzReadProperties(f *testing.F) {
 	for _, s := range []string{
 		"", "a=1", "a : \\\n 1\r\n# c\nb", `\u00e4=\uD83D\uDE00`, `a=\u12`, "a\\ b=\\\\\\\n", "\xff", "=", "\\", "a=\xc3\\\xa4", "a 0\\0\nb \\0",
+		"\xc8\n\xe3",
 	} {
 		f.Add([]byte(s))
 	}
@@ -84,15 +85,14 @@ func FuzzReadProperties(f *testing.F) {
 		file := ReadFile("f.properties", data, Properties)
 		i := file.Links()[0]
 		checkItem(t, &i, file.Kept())
-		// Each value may have lost a backslash; beyond that, one fault ends the reading.
-		lost := 0
+		// Each config may have lost a backslash, and have a misread letter; beyond that, one fault ends the reading.
+		counts := map[link.Code]int{}
 		for _, x := range i.Findings {
-			if x.Code == codes.BackslashLost {
-				lost++
-			}
+			counts[x.Code]++
 		}
-		if lost > len(i.Request.Configs) || len(i.Findings)-lost > 1 {
-			t.Errorf("%d findings, %d of them lost backslashes, in %d configs", len(i.Findings), lost, len(i.Request.Configs))
+		lost, misread := counts[codes.BackslashLost], counts[codes.LetterMisread]
+		if max(lost, misread) > len(i.Request.Configs) || len(i.Findings)-lost-misread > 1 {
+			t.Errorf("%d configs have the findings %v", len(i.Request.Configs), counts)
 		}
 		for k, c := range i.Request.Configs {
 			if c.Index != k || c.Null || !utf8.ValidString(c.Name) || !utf8.ValidString(c.Value.Reveal()) {
