@@ -252,12 +252,26 @@ func (m *move) step() (done bool) {
 			err = m.p.AcceptAsIs(w.Topic)
 		case w.Code == "outdated" && w == waits[len(waits)-1]:
 			err = m.p.Revise(ctx, m, m.spec, time.Now())
+		case w.Code == "both-writable" && m.p.GivenUp() && m.spec.Kind == procedure.Failback: // no application belongs on To
+			err = m.p.Revise(ctx, m, m.spec, time.Now())
+		case w.Code == "mirror-failed":
+			err = m.confirmRestore(w.Topic)
 		}
 		if err != nil {
 			m.t.Log(err)
 		}
 	}
 	return done && !m.isKilled
+}
+
+// confirmRestore repeats a restore that a restart of the host has interrupted. No other fault here may fail a topic.
+func (m *move) confirmRestore(topic string) error {
+	mirror := m.to.mirror(topic)
+	if m.spec.Kind != procedure.Failback || mirror.State.Error != link.MirrorIllegalState {
+		m.t.Fatalf("%s has failed in a %s: %+v", topic, m.spec.Kind, mirror.State)
+	}
+	_, err := m.to.host.Cluster().AlterMirror(asAdmin(m.t.Context()), "dr", topic, link.TruncateAndRestore, nil)
+	return err
 }
 
 var errMishap = errors.New("the call has failed")
