@@ -11,10 +11,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/clusterlink-go/clusterlink/internal/testutil/faultkv"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
-	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
@@ -49,14 +49,6 @@ func (s separable) Tasks() *host.Tasks {
 	return tasks
 }
 
-// slowStore needs time for a commit. Otherwise a verb could end in the instant of its request, and log that first.
-type slowStore struct{ kv.Backend }
-
-func (s slowStore) Commit(ctx context.Context, txn kv.Txn) (kv.Revision, error) {
-	time.Sleep(time.Millisecond)
-	return s.Backend.Commit(ctx, txn)
-}
-
 // With -v, the test prints the whole log.
 func TestTheLogExplainsAnOutageAFailoverAndARestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -72,7 +64,9 @@ func TestTheLogExplainsAnOutageAFailoverAndARestore(t *testing.T) {
 		for _, b := range []*broker{east, west} {
 			s := separable{b, &isDown}
 			b.Copier = host.NewCopier(&b.log, s.connect)
-			h, err := host.New(b.id, "broker-1", slowStore{memstore.New(nil)}, s, opts)
+			backend := faultkv.New(memstore.New(nil))
+			backend.Delay(faultkv.Commit, time.Millisecond) // otherwise a verb can log its end before its request
+			h, err := host.New(b.id, "broker-1", backend, s, opts)
 			c.check(err)
 			b.use(h.Cluster())
 			b.serve(c.mux)
