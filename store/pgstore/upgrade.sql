@@ -13,7 +13,8 @@ alter table @schema.clusterlink_changes add column if not exists previous_id byt
 -- The functions fix their plans: a plan that was made for a small table must still work when the table has grown.
 
 -- Applies transactions in order. Transaction i has the conditions and operations after ends[i-1], up to ends[i].
--- Its result is the newest revision after it, or -n if its nth condition is not met. Only earlier versions pass a channel.
+-- Its result is the newest revision after it, or -n if its nth condition is not met.
+-- The channel is not used. It stays, because another list of arguments would make another function.
 create or replace function @schema.clusterlink_commit(
 	condition_ends integer[], condition_keys bytea[], condition_revisions bigint[],
 	op_ends integer[], op_keys bytea[], op_values bytea[], channel text
@@ -71,9 +72,6 @@ begin
 
 	if newest > oldest then
 		update @schema.clusterlink_head set revision = newest, id = newest_id;
-		if channel <> '' then
-			perform pg_notify(channel, '');
-		end if;
 	end if;
 	return results;
 end $body$;

@@ -33,7 +33,7 @@ func restore(t *testing.T, fixture string) (schema string) {
 	return schema
 }
 
-// earlierProcess sends the statements of the first released version.
+// earlierProcess sends the statements of a version that does not upgrade the schema.
 type earlierProcess struct {
 	pool   *pgxpool.Pool
 	schema string
@@ -58,7 +58,8 @@ func (p earlierProcess) write(ctx context.Context, statement string, args ...any
 }
 
 func (p earlierProcess) put(ctx context.Context, key string) error {
-	return p.write(ctx, `select @schema.clusterlink_commit($1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], $7::text)`,
+	return p.write(ctx, `select @schema.clusterlink_commit($1::integer[], $2::bytea[], $3::bigint[], $4::integer[], $5::bytea[], $6::bytea[], ''),
+		pg_notify($7::text, '')`,
 		[]int32{0}, [][]byte(nil), []int64(nil), []int32{1}, [][]byte{[]byte(key)}, [][]byte{{}}, p.channel())
 }
 
