@@ -19,6 +19,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	storehost "github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/kv"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // The states that a released Copier has saved keep their meaning: epochs, earlier compaction, open transactions, the stop
@@ -69,8 +70,13 @@ func checkCopier(t *testing.T, dir string, recorded time.Time) {
 	})
 }
 
-// savedLogs is logs.json: the topics by cluster.
-type savedLogs map[string]struct{ Topics map[string]savedTopic }
+// savedLogs is logs.json: the topics and ACLs by cluster.
+type savedLogs map[string]savedCluster
+
+type savedCluster struct {
+	Topics map[string]savedTopic
+	ACLs   []validate.ACL `json:",omitempty"`
+}
 
 type savedTopic struct {
 	ID         string
@@ -80,6 +86,8 @@ type savedTopic struct {
 	State string
 	// Committed is the offset of the group with the topic's name in the first partition, or 0 if it has none.
 	Committed int64 `json:",omitempty"`
+	// Groups has the committed offsets of other groups, by partition.
+	Groups map[string][]int64 `json:",omitempty"`
 }
 
 type savedPartition struct {
@@ -192,12 +200,22 @@ func (s *server) mount(topics map[string]savedTopic) {
 		if saved.Committed != 0 {
 			s.commit(name, saved.Committed)
 		}
+		for group, offsets := range saved.Groups {
+			s.commitAll(name, group, offsets)
+		}
 	}
 }
 
 // commit is a commit of the group with the topic's name.
 func (s *server) commit(topic string, offset int64) {
 	must(s.t, s.log.WithPartition(topic, 0, func(p *memlog.Partition) { p.Commits[topic] = offset }))
+}
+
+// commitAll is a commit of a group in each partition.
+func (s *server) commitAll(topic, group string, offsets []int64) {
+	for partition, offset := range offsets {
+		must(s.t, s.log.WithPartition(topic, partition, func(p *memlog.Partition) { p.Commits[group] = offset }))
+	}
 }
 
 // start runs the host until the test ends.

@@ -112,7 +112,7 @@ func recordCopier(t *testing.T, dir string) {
 		playPasts(t, east, west)
 	})
 
-	logs := savedLogs{"east": {east.savedTopics(t)}, "west": {west.savedTopics(t)}}
+	logs := savedLogs{"east": {Topics: east.savedTopics(t)}, "west": {Topics: west.savedTopics(t)}}
 	writeJSON(t, dir+"/logs.json", logs)
 	writeJSON(t, dir+"/messages.json", messages.answers)
 	writeJSON(t, dir+"/answers.json", goOnAfterVerbs(t, dir))
