@@ -12,7 +12,7 @@ import (
 )
 
 // lastRelease is the commit whose documented programs must keep working, and whose processes must work beside today's.
-const lastRelease = "af48c7ce"
+const lastRelease = "a4c380ae"
 
 const (
 	// upgradePatch has the steps of the changelog, as a patch to the examples of the last release.

@@ -52,15 +52,15 @@ func (n apiName) owner() apiName {
 	return apiName{pkg: n.pkg}
 }
 
-// words returns the name's own identifier, and the one that qualifies it. A package has its path as both.
-func (n apiName) words() (qualifier, own string) {
+// qualified returns a member after its type, a name after its package, and the path of a package.
+func (n apiName) qualified() string {
 	switch {
 	case n.member != "":
-		return n.name, n.member
+		return n.name + "." + n.member
 	case n.name != "":
-		return path.Base(n.pkg), n.name
+		return path.Base(n.pkg) + "." + n.name
 	}
-	return n.pkg, n.pkg
+	return n.pkg
 }
 
 func (n apiName) String() string { return strings.TrimRight(n.pkg+"."+n.name+"."+n.member, ".") }
@@ -69,13 +69,13 @@ func (n apiName) String() string { return strings.TrimRight(n.pkg+"."+n.name+"."
 // step covers a removed package or type with all that it contained.
 func removedWithoutStep(released, today files) (missing []string) {
 	before, now := exportedNames(released), exportedNames(today)
-	subjects := stepSubject.FindAllString(newSteps(string(today[changelogFile])), -1)
+	steps := bullet.FindAllString(newSteps(string(today[changelogFile])), -1)
 
 	for name := range before {
 		if now[name] || name.name != "" && !now[name.owner()] {
 			continue
 		}
-		if !slices.ContainsFunc(subjects, func(subject string) bool { return namesInCode(subject, name) }) {
+		if !slices.ContainsFunc(steps, func(step string) bool { return namesInCode(step, name) }) {
 			missing = append(missing, name.String()+" is gone")
 		}
 	}
@@ -123,8 +123,8 @@ func exportedNames(tree files) map[apiName]bool {
 var (
 	// code matches a block or a span of code in Markdown.
 	code = regexp.MustCompile("(?s)```.*?```|`[^`]+`")
-	// stepSubject matches the first cell of a row in the changelog. The second one has the names to use instead.
-	stepSubject = regexp.MustCompile(`(?m)^\|[^|\n]*`)
+	// bullet matches an item of a list in Markdown, with its indented lines.
+	bullet = regexp.MustCompile(`(?m)^- .*(?:\n+ +\S.*)*`)
 )
 
 // newSteps returns the first section of the changelog, which has the steps from the last release to this commit.
@@ -134,11 +134,9 @@ func newSteps(changelog string) string {
 	return first
 }
 
-// namesInCode reports whether the code in a text has a name and its qualifier.
+// namesInCode reports whether the code in a text has a name with its qualifier. Both words alone would not do, because a
+// step also has the names to use instead.
 func namesInCode(text string, name apiName) bool {
-	spans := strings.Join(code.FindAllString(text, -1), " ")
-	has := func(word string) bool { return regexp.MustCompile(`\b` + word + `\b`).MatchString(spans) }
-
-	qualifier, own := name.words()
-	return has(qualifier) && has(own)
+	qualified := regexp.MustCompile(`\b` + regexp.QuoteMeta(name.qualified()) + `(?:[^\w./]|$)`)
+	return slices.ContainsFunc(code.FindAllString(text, -1), qualified.MatchString)
 }

@@ -22,12 +22,16 @@ func TestRemovedNamesNeedAStep(t *testing.T) {
 	}{
 		"nothing":                      {},
 		"a function":                   {removed: []string{"func New() *Worker"}, want: []string{"fsm/work.New"}},
-		"a function with its step":     {removed: []string{"func New() *Worker"}, changelog: "| `work.New` | Call `Open`. |"},
-		"the step of a namesake":       {removed: []string{"func New() *Worker"}, changelog: "| `host.New` | |\n| `work.Open` | |", want: []string{"fsm/work.New"}},
-		"the advice of another step":   {removed: []string{"func New() *Worker"}, changelog: "| `work.Open` | Call `New`. |", want: []string{"fsm/work.New"}},
-		"a name that is no code":       {removed: []string{"func New() *Worker"}, changelog: "| New work. | |", want: []string{"fsm/work.New"}},
-		"a step of an earlier release": {removed: []string{"func New() *Worker"}, changelog: "\n## Earlier\n| `work.New` | |", want: []string{"fsm/work.New"}},
+		"a function with its step":     {removed: []string{"func New() *Worker"}, changelog: "- `work.New` is gone. Call `Open`."},
+		"a step of several lines":      {removed: []string{"func New() *Worker"}, changelog: "- Call `Open`\n  in place of `work.New`."},
+		"prose after a list":           {removed: []string{"func New() *Worker"}, changelog: "- Call `Open`.\n\nSee `work.New`.", want: []string{"fsm/work.New"}},
+		"a longer name":                {removed: []string{"func New() *Worker"}, changelog: "- `work.NewPool` is gone.", want: []string{"fsm/work.New"}},
+		"the step of a namesake":       {removed: []string{"func New() *Worker"}, changelog: "- `host.New`\n- `work.Open`", want: []string{"fsm/work.New"}},
+		"the advice of another step":   {removed: []string{"func New() *Worker"}, changelog: "- `work.Open` is gone. Call `New`.", want: []string{"fsm/work.New"}},
+		"a name that is no code":       {removed: []string{"func New() *Worker"}, changelog: "- work.New is gone.", want: []string{"fsm/work.New"}},
+		"a step of an earlier release": {removed: []string{"func New() *Worker"}, changelog: "\n## Earlier\n- `work.New`", want: []string{"fsm/work.New"}},
 		"a method":                     {removed: []string{"method (*Worker) Request() error"}, want: []string{"fsm/work.Worker.Request"}},
+		"a field with its step":        {removed: []string{"field Worker.Limit int"}, changelog: "- Remove `work.Worker.Limit`."},
 		"a field":                      {removed: []string{"field Worker.Limit int"}, want: []string{"fsm/work.Worker.Limit"}},
 		"a method of an interface":     {removed: []string{"; Put() error"}, want: []string{"fsm/work.DB.Put"}},
 		"a type with its members": {
@@ -35,7 +39,7 @@ func TestRemovedNamesNeedAStep(t *testing.T) {
 			want:    []string{"fsm/work.Worker"},
 		},
 		"the package":               {removed: []string{api}, want: []string{"fsm/work"}},
-		"the package with its step": {removed: []string{api}, changelog: "| `fsm/work` | Replace it. |"},
+		"the package with its step": {removed: []string{api}, changelog: "- Replace `fsm/work`."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			left := api

@@ -221,9 +221,7 @@ func TestProcesses(t *testing.T) {
 	}
 	for topic, first := range readAtEast {
 		west.status(topic, link.MirrorStopped)
-		if *other == "" { // earlier replicators take an offset that they fail to read for none
-			west.wantRest("of-"+topic, topic, first)
-		}
+		west.wantRest("of-"+topic, topic, first)
 	}
 	t.Logf("%d records of %d topics are there, each once", n, topics)
 }
