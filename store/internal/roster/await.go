@@ -17,8 +17,10 @@ type waits struct {
 	LastBegan int64 `json:"lastBegan"`
 }
 
-// await is what a host that has just joined does about dead ones. An outage of the backend lets all leases expire, and
-// those hosts know more about their topics than the store has. So they get [pacing.EvictAfter] to return.
+// await is what a host that has just joined does about dead ones. An outage of the backend lets all leases expire,
+// although the hosts still run. Only the memory of a topic's host has the consumer offsets that it last read on the
+// source. If the first host to return took all topics while the source is down, a failover could not reset a group that
+// has run in a drill, and the group would skip records. So dead hosts get [pacing.EvictAfter] to return to their topics.
 //
 // It returns the roster with the waits that begin now, and the hosts that have had all theirs. Clocks that differ can
 // only shorten the waits.
