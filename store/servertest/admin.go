@@ -139,6 +139,7 @@ func (m modelAdmin) SetTopicConfig(_ context.Context, cluster, topic, key, value
 }
 
 func (m modelAdmin) SetACL(_ context.Context, cluster string, acl validate.ACL, present bool) error {
+	m.usedACLs[acl] = true
 	return m.world.SetACL(cluster, acl, present)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/trace"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // model is the reference: two simulated clusters. It remembers how they got into their state,
@@ -41,8 +42,11 @@ type model struct {
 	synced map[offsetAt]int64
 	// openRemotes has the links that were created without the id of the other cluster. A system may learn it.
 	openRemotes map[thing]bool
-	// hasOpenACLs is set once a system may have refused to copy an ACL.
-	hasOpenACLs bool
+	// openACLs has the ACLs that a system may have refused to create or remove, and openACLTasks the links that may show that.
+	openACLs     map[aclAt]bool
+	openACLTasks map[thing]bool
+	// usedACLs has each ACL that SetACL has got.
+	usedACLs map[validate.ACL]bool
 }
 
 // thing is a link, or a mirror topic of a link.
@@ -60,6 +64,7 @@ func (m *model) Reset(context.Context) error {
 		past: map[thing][]string{}, links: map[thing]store.Link{}, mirrors: map[thing]store.Mirror{},
 		racedFailures: map[thing]bool{}, copiedWithoutOffsets: map[thing]bool{}, openOffsets: map[string]bool{},
 		openRemotes: map[thing]bool{}, stranded: map[offsetAt]stranded{}, synced: map[offsetAt]int64{},
+		openACLs: map[aclAt]bool{}, openACLTasks: map[thing]bool{}, usedACLs: map[validate.ACL]bool{},
 	}
 	for i, id := range m.opts.Clusters {
 		opts := clustertest.ClusterOptions{Address: m.opts.Bootstrap[i], Store: m.opts.Store}
@@ -165,6 +170,7 @@ func (m *model) Settle(ctx context.Context) error {
 	_, err := m.world.Settle(ctx)
 	m.noteSynced()
 	m.noteStrandedCopies()
+	m.closeSyncedACLs(ctx)
 	m.noteOpenACLs(ctx)
 	for _, at := range orphans {
 		if m.mirrors[at].State.Status == link.MirrorFailed && m.hasSource(at) {
