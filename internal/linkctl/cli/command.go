@@ -39,7 +39,7 @@ func commands() []command {
 		{"explain", "[CODE|WORD…]", "explain a rule and how to solve its problem", explainHelp, runExplain},
 		{"keys", "[NAME|WORD…]", "explain a config key and its values", keysHelp, runKeys},
 		{"schema", "", "print a JSON Schema of the create request, for editors", schemaHelp, runSchema},
-		{"demo", "", "run simulated clusters from create to failover and back", demoHelp, runDemo},
+		{"demo", "", "show a failover and a failback on simulated clusters", demoHelp, runDemo},
 		{"completion", "bash|zsh|fish", "print a script for completion in a shell", completionHelp, runCompletion},
 		{"version", "", "print the version", "", runVersion},
 	}

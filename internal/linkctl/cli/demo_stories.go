@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/runbook"
+	"github.com/clusterlink-go/clusterlink/store/clustertest"
 )
 
 // demoFiles contains the runbooks, each after its title and introduction, and the unchanged example
@@ -21,32 +23,53 @@ import (
 //go:embed demo
 var demoFiles embed.FS
 
-// countStories returns the number of runbooks.
-func countStories() int {
-	list, _ := demoFiles.ReadDir("demo/stories") // can't fail: the directory is embedded
-	return len(list)
+// story is a runbook whose trace the flag --story prints.
+type story struct {
+	number int
+	// title and introduction are the comment with which the runbook begins.
+	title, introduction string
+	script              string
 }
 
-// playStories plays one runbook, counted from 1, or all if only is 0, and returns the events. The
-// error lists the lines that failed.
-func playStories(ctx context.Context, only int) (string, error) {
-	var b strings.Builder
-	var wrong error
-	for i := 1; i <= countStories(); i++ {
-		if only != 0 && only != i {
-			continue
-		}
-		text, err := demoFiles.ReadFile(fmt.Sprintf("demo/stories/%d.txt", i))
-		if err == nil {
-			text, err = withBodies(text)
-		}
-		about, _, _ := strings.Cut(string(text), "\nclusters ")
-		about = strings.ReplaceAll(strings.ReplaceAll(about, "\n# ", "\n"), "\n#", "\n")
-		events, failed := playStory(ctx, string(text), i != outageStory)
-		fmt.Fprintf(&b, "%d. %s\n\n%s\n", i, strings.TrimPrefix(about, "# "), events)
-		wrong = errors.Join(wrong, err, failed)
+// storyLegend explains the lines of a trace.
+const storyLegend = `Each line has the simulated time, who acts, and after "=>" the status that results. A REGULAR
+topic is not a mirror topic. An ACTIVE mirror topic is read-only, and is replicating its source.
+STOPPED is not a failure: it means that mirroring has stopped, so the topic is now writable.`
+
+// readStories returns the stories in the order of their numbers.
+func readStories() ([]story, error) {
+	files, err := demoFiles.ReadDir("demo/stories")
+	if err != nil {
+		return nil, err
 	}
-	return b.String(), wrong
+
+	var stories []story
+	for number := 1; number <= len(files); number++ {
+		text, err := demoFiles.ReadFile(fmt.Sprintf("demo/stories/%d.txt", number))
+		if err != nil {
+			return nil, err
+		}
+		script, err := withBodies(text)
+		if err != nil {
+			return nil, err
+		}
+
+		comment, _, _ := strings.Cut(string(text), "\nclusters ")
+		comment = strings.ReplaceAll(strings.TrimPrefix(comment, "# "), "\n# ", "\n")
+		title, introduction, _ := strings.Cut(comment, "\n#\n")
+		stories = append(stories, story{number: number, title: title, introduction: introduction, script: string(script)})
+	}
+	return stories, nil
+}
+
+// play runs the story, and prints its trace. The error names the line that has failed.
+func (s story) play(ctx context.Context, out io.Writer) error {
+	trace, err := runbook.Run(ctx, s.script)
+	if s.number == outageStory {
+		trace.Actions = withoutInternalActions(trace.Actions)
+	}
+	fmt.Fprintf(out, "%d. %s\n\n%s\n\n%s\n\n%s", s.number, s.title, s.introduction, storyLegend, trace.Text())
+	return err
 }
 
 // outageStory is the number of the longest story, which shows only what an operator would see.
@@ -59,22 +82,19 @@ var internalActions = []string{
 	string(fsm.Synchronize), string(fsm.Drain), string(fsm.StopLocally), string(fsm.FindTruncationOffsets),
 }
 
-// playStory plays a runbook, and returns its events. Without the internal actions, it still shows the statuses that they cause.
-func playStory(ctx context.Context, script string, withInternals bool) (string, error) {
-	trace, err := runbook.Run(ctx, script)
-	all := trace.Actions
-	trace.Actions = nil
+// withoutInternalActions removes the internal actions of a trace, but keeps the statuses that they cause.
+func withoutInternalActions(all []clustertest.Action) (shown []clustertest.Action) {
 	for i, a := range all {
 		switch {
-		case withInternals || !slices.Contains(internalActions, a.What):
-			trace.Actions = append(trace.Actions, a)
-		case i > 0 && all[i-1].What == "becomes": // in a trace, a new status comes just before its cause
+		case !slices.Contains(internalActions, a.What):
+			shown = append(shown, a)
+		case i > 0 && all[i-1].What == clustertest.Becomes: // in a trace, a new status comes just before its cause
 			a.What = "new status"
 			a.From, a.Link, a.Topic, a.Detail = "", "", "", ""
-			trace.Actions = append(trace.Actions, a)
+			shown = append(shown, a)
 		}
 	}
-	return trace.Text(), err
+	return shown
 }
 
 // expectedID is the link's id in the example body for the second half of a bidirectional link.

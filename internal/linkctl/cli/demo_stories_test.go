@@ -8,13 +8,31 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-func playAllStories(t *testing.T) string {
+// playEachStory returns what the flag --story prints for each number.
+func playEachStory(t *testing.T) (told []string) {
 	t.Helper()
-	told, err := playStories(t.Context(), 0)
-	if err != nil {
-		t.Fatalf("%v\n%s", err, told)
+	for _, number := range []string{"1", "2", "3", "4"} {
+		code, stdout, stderr := call("demo", "--story", number)
+		if code != exitOK {
+			t.Fatalf("story %s: exit %d: %s\n%s", number, code, stderr, stdout)
+		}
+		told = append(told, stdout)
 	}
 	return told
+}
+
+func playAllStories(t *testing.T) string {
+	t.Helper()
+	return strings.Join(playEachStory(t), "\n")
+}
+
+func TestEachStoryExplainsStopped(t *testing.T) {
+	for i, told := range playEachStory(t) {
+		beforeTrace, _, _ := strings.Cut(told, "\n00:00:00")
+		if !strings.Contains(beforeTrace, "STOPPED is not a failure") {
+			t.Errorf("story %d begins without an explanation of STOPPED:\n%s", i+1, beforeTrace)
+		}
+	}
 }
 
 func TestStories(t *testing.T) {
