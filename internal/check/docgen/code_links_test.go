@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
+	"go/parser"
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -83,12 +85,103 @@ func TestBrokenLinks(t *testing.T) {
 	}
 }
 
+// ownAddress matches an address within this repository, with its path and its anchor. A help text of linkctl adds the
+// beginning of the address at run time.
+var ownAddress = regexp.MustCompile(`(?:^|github\.com/clusterlink-go/clusterlink)/(?:blob|tree)/main/([\w./-]*\w)/?(?:#([\w-]+))?`)
+
+// brokenAddresses returns what is wrong with the addresses of any file or folder of the repository in a text.
+func brokenAddresses(root string, anchorsOf map[string][]string, text string) (faults []string) {
+	if !strings.Contains(text, "/main/") { // spares nearly all texts the slow expression
+		return nil
+	}
+
+	for _, m := range ownAddress.FindAllStringSubmatch(text, -1) {
+		name, anchor := m[1], m[2]
+		if _, err := os.Stat(filepath.Join(root, name)); err != nil {
+			faults = append(faults, "there is no file "+name)
+		} else if anchor != "" && !slices.Contains(anchorsOf[name], anchor) {
+			faults = append(faults, fmt.Sprintf("%s has no section #%s", name, anchor))
+		}
+	}
+	return faults
+}
+
+func TestBrokenAddresses(t *testing.T) {
+	const home = "https://github.com/clusterlink-go/clusterlink"
+	root, pages := readPages(t)
+	anchorsOf := anchorsByPage(pages)
+	for name, c := range map[string]struct{ text, want string }{
+		"file":               {"see " + home + "/blob/main/go.mod.", ""},
+		"missing file":       {home + "/blob/main/store/gone.go", "there is no file store/gone.go"},
+		"missing folder":     {home + "/tree/main/gone/", "there is no file gone"},
+		"section":            {home + "/tree/main/internal/docs/dev#compatibility", ""},
+		"missing section":    {home + "/tree/main/internal/docs/dev#gone", "internal/docs/dev has no section #gone"},
+		"end of a help text": {"/blob/main/gone.md\n", "there is no file gone.md"},
+		"another repository": {"https://github.com/apache/kafka/blob/main/gone.go", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := strings.Join(brokenAddresses(root, anchorsOf, c.text), "; "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// constantTexts returns the string literals below a node. Literals that are added to each other are one text, because an
+// address may be split between them.
+func constantTexts(root ast.Node) (texts []string) {
+	ast.Inspect(root, func(node ast.Node) bool {
+		expr, ok := node.(ast.Expr)
+		if !ok {
+			return true
+		}
+		text, isConstant := constantText(expr)
+		if isConstant {
+			texts = append(texts, text)
+			return false
+		}
+		sum, isSum := expr.(*ast.BinaryExpr)
+		if !isSum {
+			return true
+		}
+
+		texts = append(texts, constantTexts(sum.X)...)
+		right, isRightConstant := constantText(sum.Y)
+		if isRightConstant && endsInLiteral(sum.X) {
+			texts[len(texts)-1] += right
+		} else {
+			texts = append(texts, constantTexts(sum.Y)...)
+		}
+		return false
+	})
+	return texts
+}
+
+// endsInLiteral reports whether an expression, or the last term of a sum, is a string literal.
+func endsInLiteral(e ast.Expr) bool {
+	if sum, ok := e.(*ast.BinaryExpr); ok {
+		e = sum.Y
+	}
+	_, isConstant := constantText(e)
+	return isConstant
+}
+
+func TestConstantTexts(t *testing.T) {
+	expr, err := parser.ParseExpr(`f("a"+"b", home+"/page"+"#section"+name+"c", 1+2)`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := constantTexts(expr), []string{"ab", "/page#section", "c"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // Each page and section that a comment, a message or a help text names is there.
 func TestLinksOfCode(t *testing.T) {
-	_, pages := readPages(t)
+	root, pages := readPages(t)
 	anchorsOf := anchorsByPage(pages)
 	check := func(file, text string, needsAddress bool) {
-		for _, fault := range brokenLinks(anchorsOf, text, needsAddress) {
+		for _, fault := range slices.Concat(brokenLinks(anchorsOf, text, needsAddress), brokenAddresses(root, anchorsOf, text)) {
 			t.Errorf("%s: %s", file, fault)
 		}
 	}
@@ -108,19 +201,29 @@ func TestLinksOfCode(t *testing.T) {
 			if !reachesUsers(p) {
 				continue
 			}
-			for node := range ast.Preorder(f.AST) {
-				if literal, ok := node.(*ast.BasicLit); ok {
-					text, _ := constantText(literal)
-					check(file, pageLink.ReplaceAllString(text, ""), needsAddress) // TestLinks checks a link of a generated table
-				}
+			for _, text := range constantTexts(f.AST) {
+				check(file, pageLink.ReplaceAllString(text, ""), needsAddress) // TestLinks checks a link of a generated table
 			}
 		}
 	}
 }
 
-// reachesUsers reports whether a package can be a part of a user's program or of linkctl.
+// A page gives an address instead of a relative link where it shows the output of a program.
+func TestAddressesInPages(t *testing.T) {
+	root, pages := readPages(t)
+	anchorsOf := anchorsByPage(pages)
+	for page, text := range pages {
+		for _, fault := range brokenAddresses(root, anchorsOf, text) {
+			t.Errorf("%s: %s", page, fault)
+		}
+	}
+}
+
+// reachesUsers reports whether a package can be a part of a user's program or of linkctl. Users copy the examples.
 func reachesUsers(p repoPackage) bool {
-	return !strings.HasPrefix(p.Path, "internal/") || strings.HasPrefix(p.Path, "internal/lib") || strings.HasPrefix(p.Path, "internal/linkctl")
+	inner, isInternal := strings.CutPrefix(p.Path, "internal/")
+	folder, _, _ := strings.Cut(inner, "/")
+	return !isInternal || slices.Contains([]string{"examples", "lib", "linkctl"}, folder)
 }
 
 // linkctl prints these scripts.
@@ -136,7 +239,7 @@ func TestLinksOfScripts(t *testing.T) {
 		}
 		scripts++
 		text, err := fs.ReadFile(files, name)
-		for _, fault := range brokenLinks(anchorsOf, string(text), needsAddress) {
+		for _, fault := range slices.Concat(brokenLinks(anchorsOf, string(text), needsAddress), brokenAddresses(root, anchorsOf, string(text))) {
 			t.Errorf("%s: %s", name, fault)
 		}
 		return err
