@@ -2,6 +2,7 @@ package procedure_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -16,8 +17,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/fsm/procedure"
 )
 
-// moment is a procedure of the release af48c7ce after one call of its Env, as if the process had died there. Never change
-// the files: users have the same bytes.
+// moment is a procedure of a release after one call of its Env, as if the process had died there. Never change the files:
+// users have the same bytes.
 type moment struct {
 	After, Value string
 	// World is the index of the simulator's snapshot.
@@ -25,55 +26,81 @@ type moment struct {
 	Apps  map[string]string
 	// Dead is set if From does not answer.
 	Dead bool
-	// Answers has the Spec, and how that release ended the procedure "at once" and "after an hour".
+	// Answers has the Spec, and how that release ended the procedure "at once" and "after an hour". Since a4c380ae, it
+	// has the topics after Load too.
 	Answers map[string]string
 }
 
-// With an operator who agrees to everything, each value reaches the end that the release reached. The questions may
-// differ, and -v lists those.
+// changedQuestions has the moments at which the operator is no longer asked what the release asked, with today's questions.
+var changedQuestions = map[string]string{
+	// The migration has requested the promotion.
+	"af48c7ce/migration-failed-over.json 5 at once":       "map[]",
+	"af48c7ce/migration-failed-over.json 5 after an hour": "map[]",
+	"af48c7ce/migration-failed-over.json 6 at once":       "map[]",
+	"af48c7ce/migration-failed-over.json 6 after an hour": "map[]",
+	"af48c7ce/migration-failed-over.json 7 at once":       "map[]",
+	"af48c7ce/migration-failed-over.json 7 after an hour": "map[]",
+}
+
+// With an operator who agrees to everything, each value reaches the end that the release reached, after the same questions.
+// So a stored consent is not asked for again, and no other question is skipped.
 func TestTheValuesOfAReleaseReachTheirEnds(t *testing.T) {
-	files, err := filepath.Glob("testdata/af48c7ce/*.json")
-	if len(files) != 12 {
-		t.Fatalf("there are %d files, want 12: %v", len(files), err)
+	for release, want := range map[string]int{"af48c7ce": 12, "a4c380ae": 7} {
+		files, err := filepath.Glob("testdata/" + release + "/*.json")
+		if len(files) != want {
+			t.Fatalf("%s has %d files, want %d: %v", release, len(files), want, err)
+		}
+		for _, file := range files {
+			name := release + "/" + filepath.Base(file)
+			t.Run(name, func(t *testing.T) {
+				r := newRig(t, 0)
+				var story struct {
+					Moments []moment
+					Worlds  []json.RawMessage
+				}
+				text, err := os.ReadFile(file)
+				r.must(err)
+				r.must(json.Unmarshal(text, &story))
+
+				for i, m := range story.Moments {
+					r.checkLoaded(fmt.Sprint(name, " ", i), m)
+					r.checkEnds(fmt.Sprint(name, " ", i), m, story.Worlds[m.World])
+				}
+			})
+		}
 	}
-	for _, file := range files {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			r := newRig(t, 0)
-			var story struct {
-				Moments []moment
-				Worlds  []json.RawMessage
-			}
-			text, err := os.ReadFile(file)
-			r.must(err)
-			r.must(json.Unmarshal(text, &story))
+}
 
-			for i, m := range story.Moments {
-				r.load([]byte(m.Value))
-				if got, err := r.p.Value(); !bytes.Equal(topicsOfValue.Find(got), topicsOfValue.Find([]byte(m.Value))) {
-					t.Errorf("moment %d is written as %s, %v; want the topics of %s", i, got, err, m.Value)
-				}
-				for when, delay := range map[string]time.Duration{"at once": 0, "after an hour": time.Hour} {
-					r.enter(m, story.Worlds[m.World])
-					if got := describeSpec(r.p); got != m.Answers["spec"] {
-						t.Errorf("moment %d has the Spec %s, want %s", i, got, m.Answers["spec"])
-					}
-					if delay > 0 {
-						r.w.Advance(delay)
-					}
+func (r *rig) checkLoaded(name string, m moment) {
+	r.load([]byte(m.Value))
+	if got, err := r.p.Value(); !bytes.Equal(topicsOfValue.Find(got), topicsOfValue.Find([]byte(m.Value))) {
+		r.t.Errorf("%s is written as %s, %v; want the topics of %s", name, got, err, m.Value)
+	}
+	if got := describeSpec(r.p); got != m.Answers["spec"] {
+		r.t.Errorf("%s has the Spec %s, want %s", name, got, m.Answers["spec"])
+	}
+	if want, isRecorded := m.Answers["topics"]; isRecorded && describeTopics(r.p) != want {
+		r.t.Errorf("%s has the topics %s, want %s", name, describeTopics(r.p), want)
+	}
+}
 
-					isDone, asked := r.agreeToEverything()
-					r.w.Advance(period)
-					got := fmt.Sprintf("done=%t given-up=%t harm=[] %s", isDone, r.p.GivenUp(), r.describeEnd())
-					recorded := recordedAnswer.FindStringSubmatch(m.Answers[when])
-					if want := recorded[1] + recorded[3]; got != want {
-						t.Errorf("moment %d, %s:\ngot  %s\nwant %s\nThe waits are %v", i, when, got, want, r.waits)
-					}
-					if fmt.Sprint(asked) != recorded[2] {
-						t.Logf("moment %d, %s: it asks %v, and the release asked %s", i, when, asked, recorded[2])
-					}
-				}
-			}
-		})
+func (r *rig) checkEnds(name string, m moment, snapshot []byte) {
+	for when, delay := range map[string]time.Duration{"at once": 0, "after an hour": time.Hour} {
+		r.enter(m, snapshot)
+		if delay > 0 {
+			r.w.Advance(delay)
+		}
+		isDone, asked := r.agreeToEverything()
+		r.w.Advance(period)
+
+		recorded := recordedAnswer.FindStringSubmatch(m.Answers[when])
+		got := fmt.Sprintf("done=%t given-up=%t harm=[] %s", isDone, r.p.GivenUp(), r.describeEnd())
+		if want := recorded[1] + recorded[3]; got != want {
+			r.t.Errorf("%s %s:\ngot  %s\nwant %s\nThe waits are %v", name, when, got, want, r.waits)
+		}
+		if want := cmp.Or(changedQuestions[name+" "+when], recorded[2]); fmt.Sprint(asked) != want {
+			r.t.Errorf("%s %s asks %v, want %s", name, when, asked, want)
+		}
 	}
 }
 
@@ -98,6 +125,13 @@ func describeSpec(p *procedure.Procedure) string {
 		s.Kind, s.Link, s.From, s.To, s.Topics, s.AllTopics, s.MaxLag, s.IgnoreOffsets, p.GivenUp())
 }
 
+func describeTopics(p *procedure.Procedure) (text string) {
+	for _, t := range p.Topics() {
+		text += fmt.Sprintf("%s %s %s loss=%d; ", t.NameOnFrom, t.NameOnTo, t.Phase, t.Loss)
+	}
+	return text
+}
+
 // agreeToEverything makes steps while no application writes, and returns the questions that it has answered.
 func (r *rig) agreeToEverything() (isDone bool, asked map[string]bool) {
 	for _, cluster := range []string{east, west} {
@@ -111,7 +145,7 @@ func (r *rig) agreeToEverything() (isDone bool, asked map[string]bool) {
 		if r.step() {
 			return true, asked
 		}
-		isOutdated := false
+		spec, revises := r.p.Spec(), false
 		for _, w := range r.waits {
 			question := strings.TrimSpace(string(w.Code) + " " + w.Topic)
 			switch w.Code {
@@ -121,13 +155,17 @@ func (r *rig) agreeToEverything() (isDone bool, asked map[string]bool) {
 			case procedure.CodeNotRestored, procedure.CodeMaybeFailedOver:
 				asked[question] = true
 				r.must(r.p.AcceptAsIs(w.Topic))
-			case procedure.CodeOutdated:
+			case procedure.CodeOutdated, procedure.CodeBothWritable:
 				asked[question] = true
-				isOutdated = true
+				revises = true
+			case procedure.CodeMissing:
+				asked[question] = true
+				spec.Topics = slices.DeleteFunc(spec.Topics, func(name string) bool { return name == w.Topic })
+				revises = true
 			}
 		}
-		if isOutdated {
-			r.revise(r.p.Spec().Kind)
+		if revises {
+			r.must(r.p.Revise(r.t.Context(), r, spec, r.w.Now()))
 		}
 		r.w.Advance(period)
 	}
