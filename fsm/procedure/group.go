@@ -48,7 +48,7 @@ func StepTogether(
 	done = true
 	for _, s := range steps {
 		if !s.isDone || s.procedure.hasSeen { // an old value that is done stays as it is
-			s.report(s.save(ctx))
+			s.report(s.saveChanges(ctx))
 		}
 		waits = append(waits, s.waits()...)
 		done = done && s.isDone
@@ -142,10 +142,13 @@ func (g group) prepare(ctx context.Context) {
 // stop stops the applications that are still on From.
 func (g group) stop(ctx context.Context) {
 	due := filter(g, func(s *step) bool { return len(s.dueForStop()) > 0 })
-	for _, s := range due {
-		if err := s.saveStopping(ctx); err != nil {
-			s.report(err)
-			return
+	if len(due) > 1 { // if one can't save, none stops
+		for _, s := range due {
+			s.noteStopping()
+			if err := s.saveChanges(ctx); err != nil {
+				s.report(err)
+				return
+			}
 		}
 	}
 
