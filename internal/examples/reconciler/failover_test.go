@@ -1,0 +1,193 @@
+package reconciler
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// In each of these stories, the failover happens, or the first pass says what to do.
+
+func TestALateOrderFailsOverOnce(t *testing.T) {
+	s := newSite(t)
+	s.kill("east")
+	s.order(move("failover", "east", "west"))
+	s.world.Advance(20 * time.Minute)
+	s.run(2)
+	s.want("west")
+
+	writes := s.writes
+	s.run(12)
+	if s.starts != 1 || s.writes != writes {
+		t.Errorf("%d starts, and %d writes after the end; want 1 and 0", s.starts, s.writes-writes)
+	}
+}
+
+func TestAFailoverWithAForgottenTicket(t *testing.T) {
+	for name, ticketOf := range map[string]func(*site) string{
+		"no ticket":               func(*site) string { return "" },
+		"the last order's ticket": func(s *site) string { return s.stored.Order.Ticket },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.do(move("switch-over", "east", "west"))
+			s.kill("west")
+
+			s.write(Order{Ticket: ticketOf(s), Do: "failover", From: "west", To: "east"})
+			s.beforeSend = func() {
+				if !strings.Contains(s.stored.Status.Problem, "set its ticket") {
+					t.Error("a request, which can hang, comes before the status asks for the ticket")
+				}
+			}
+			s.run(1)
+			s.want("west", "set its ticket to "+s.stored.Status.Ticket)
+
+			s.beforeSend = nil
+			s.do(s.stored.Order)
+			s.want("east")
+		})
+	}
+}
+
+func TestAFailoverAfterAGiveUp(t *testing.T) {
+	for name, giveUp := range map[string]func(*site){
+		"that has ended": func(s *site) {
+			s.do(Order{Do: GiveUp})
+			s.want("east")
+			s.kill("east")
+		},
+		"that waits for From": func(s *site) {
+			s.kill("east")
+			s.do(Order{Do: GiveUp})
+			s.want("", "(no-answer)")
+		},
+		"that is outdated": func(s *site) {
+			s.kill("east")
+			s.do(Order{Do: GiveUp})
+			s.world.Advance(20 * time.Minute)
+			s.run(1)
+			s.want("", "(outdated)")
+		},
+		"that was ordered twice": func(s *site) {
+			s.do(Order{Do: GiveUp})
+			s.do(Order{Do: GiveUp})
+			s.want("east", "no procedure is under way")
+			s.kill("east")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.stall(move("switch-over", "east", "west"))
+			giveUp(s)
+
+			s.order(move("failover", "east", "west"))
+			s.run(2)
+			s.want("west")
+		})
+	}
+}
+
+func TestAFailoverTakesOverASwitchOver(t *testing.T) {
+	s := newSite(t)
+	s.stall(move("switch-over", "east", "west"))
+	s.kill("east")
+	s.do(move("failover", "east", "west"))
+	s.want("west")
+}
+
+func TestAFailoverWithADamagedCheckpoint(t *testing.T) {
+	s := newSite(t)
+	s.stall(move("switch-over", "east", "west"))
+	s.stored.Status.Checkpoint = s.stored.Status.Checkpoint[:40]
+	s.kill("east")
+	s.run(1)
+	s.want("", "can't be loaded", "order a failover")
+
+	s.order(move("failover", "east", "west"))
+	s.run(2)
+	s.want("west", "was dropped")
+}
+
+func TestAFailoverWithToAwayFor20Minutes(t *testing.T) {
+	for name, order := range map[string]func(*site, Order){"from the beginning": (*site).order, "after the stop": (*site).stall} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.kill("east")
+			order(s, move("failover", "east", "west"))
+			s.away = "west"
+			runsOn := s.runsOn["orders"]
+			s.run(1)
+			s.want(runsOn, "west", "(no-answer)")
+
+			s.runFor(20 * time.Minute)
+			s.away = "east"
+			s.run(2)
+			s.want("west")
+		})
+	}
+}
+
+func TestAFailoverWithFromAndToNotSwapped(t *testing.T) {
+	tests := []struct {
+		name  string
+		since time.Duration
+		away  string
+		want  string
+	}{
+		{name: "To does not answer", away: "west", want: "(no-answer)"},
+		{name: "To answers, soon after the switch-over", want: "swap from and to"},
+		{name: "To answers, long after the switch-over", since: time.Hour, want: "swap from and to"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newSite(t)
+			s.do(move("switch-over", "east", "west"))
+			s.world.Advance(tt.since)
+			s.away = tt.away
+			s.order(move("failover", "east", "west"))
+			s.run(1)
+			s.want("west", tt.want)
+
+			s.order(move("failover", "west", "east"))
+			s.run(2)
+			if s.runsOn["orders"] != "east" || s.stored.Status.Ended == nil {
+				t.Errorf("after the swap, the applications run on %q, and the status says %q", s.runsOn["orders"], alerts(s.stored.Status))
+			}
+		})
+	}
+}
+
+func TestAFailoverThatWasInterruptedAsksAgain(t *testing.T) {
+	s := newSite(t)
+	s.kill("east")
+	s.stall(move("failover", "east", "west"))
+	s.world.Advance(20 * time.Minute)
+	s.run(1)
+	s.want("", "(outdated)")
+
+	s.do(move("failover", "east", "west"))
+	s.want("west")
+}
+
+func TestAFailoverAfterADrillAsksForAcceptAsIs(t *testing.T) {
+	s := newSite(t)
+	s.world.Alter("west", "dr", "orders", "failover")
+	s.world.Advance(time.Hour)
+	s.kill("east")
+	s.do(move("failover", "east", "west"))
+	s.want("east", "(not-restored)")
+
+	s.do(Order{Do: AcceptAsIs, AsIs: []string{"orders"}})
+	s.want("west")
+}
+
+func TestAFailoverOfFewerTopicsNamesWhatItLeavesStopped(t *testing.T) {
+	s := newSiteWith(t, offsetSync, "orders", "payments")
+	s.stall(move("switch-over", "east", "west"))
+	s.kill("east")
+	s.do(Order{Do: "failover", From: "east", To: "west", Topics: []string{"payments"}})
+	s.want("", "may be stopped, such as orders")
+
+	s.do(Order{Do: "failover", From: "east", To: "west", Topics: []string{"orders"}})
+	s.want("west")
+}

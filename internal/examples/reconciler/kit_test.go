@@ -1,0 +1,131 @@
+package reconciler
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/clusterlink-go/clusterlink/fsm/procedure"
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
+	"github.com/clusterlink-go/clusterlink/store/storetest"
+)
+
+var kinds = []procedure.Kind{procedure.SwitchOver, procedure.Migration, procedure.Failover, procedure.Restore, procedure.Failback}
+
+func TestTheReconcilerKeepsTheKitsLaws(t *testing.T) {
+	testsize.Checks(t, 5)
+	testsize.Soak(t, 500)
+	t.Run("all topics", func(t *testing.T) { storetest.CheckClient(t, new(client).open, kinds...) })
+	t.Run("named topics", func(t *testing.T) {
+		testsize.NeedsFull(t)
+		storetest.CheckClient(t, (&client{namesTopics: true}).open, kinds...)
+	})
+}
+
+func TestACrashOrAnErrorAtEachWrite(t *testing.T) {
+	for _, kind := range kinds {
+		for _, what := range []string{"restart-before", "restart-after", "fail", "lose-answer"} {
+			t.Run(fmt.Sprintf("%s/%s", kind, what), func(t *testing.T) {
+				if !strings.HasPrefix(what, "restart") {
+					testsize.NeedsFull(t)
+				}
+				scenario := storetest.Scenario{Procedure: kind, Topics: 2, OffsetSync: true}
+				if kind == procedure.Restore || kind == procedure.Failback {
+					scenario.Stranded, scenario.MaxLoss = 4, 4
+				}
+				undisturbed := &client{}
+				scenario.Check(t, undisturbed.open)
+
+				for skip := range undisturbed.writes {
+					scenario.Mishaps = []storetest.Mishap{{At: "save", Skip: skip, What: what}}
+					scenario.Check(t, new(client).open)
+				}
+			})
+		}
+	}
+}
+
+// client is the reconciler and its engineer. The kit's one stored value is the status.
+type client struct {
+	namesTopics bool
+	writes      int
+}
+
+// kitSite has no versions, because the kit runs one process at a time.
+type kitSite struct {
+	*storetest.Env
+	writes *int
+}
+
+func (s kitSite) UpdateStatus(ctx context.Context, r Resource) (string, error) {
+	*s.writes++
+	value, err := json.Marshal(r.Status)
+	if err != nil {
+		return "", err
+	}
+	return "", s.Save(ctx, value)
+}
+
+func storedStatus(env *storetest.Env) (status Status, err error) {
+	if value := env.Saved(); value != nil {
+		err = json.Unmarshal(value, &status)
+	}
+	return status, err
+}
+
+func (c *client) open(env *storetest.Env) (storetest.Pass, error) {
+	wanted := Order{Do: Action(env.Procedure), From: env.From, To: env.To}
+	if c.namesTopics {
+		wanted.Topics = env.Select()
+	}
+
+	return func(ctx context.Context) (done bool, err error) {
+		status, err := storedStatus(env)
+		if err != nil {
+			return false, err
+		}
+		r := Resource{Link: env.Link, Order: decide(status, wanted, env.MaxLoss), Status: status}
+		if err := Reconcile(ctx, kitSite{env, &c.writes}, r, env.Now()); err != nil {
+			return false, err
+		}
+
+		if status, err = storedStatus(env); err != nil {
+			return false, err
+		}
+		if status.Ended != nil && status.Ended.Kind == env.Procedure {
+			return true, nil
+		}
+		return false, errors.New(alerts(status)) // so that the report of a failure shows them
+	}, nil
+}
+
+// decide returns the order of an engineer who reads the status. The engineer repeats an order only if the status asks
+// for that, so a procedure that gets lost does not end.
+func decide(status Status, wanted Order, maxLoss int64) Order {
+	var running Report
+	if status.Running != nil {
+		running = *status.Running
+	}
+	losses := map[string]int64{}
+	for _, w := range running.Waits {
+		if w.Code == procedure.CodeLosesRecords && w.Loss <= maxLoss {
+			losses[w.Topic] = w.Loss
+		}
+	}
+
+	isConsentTaken := status.Taken.Do == AcceptLoss && wanted.Do != Action(procedure.Failover)
+	isOrdered := status.Taken.Do == wanted.Do || isConsentTaken
+	isOutdated := slices.ContainsFunc(running.Waits, func(w Wait) bool { return w.Code == procedure.CodeOutdated })
+	switch {
+	case !isOrdered, status.Refusal != "", isOutdated:
+		wanted.Ticket = status.Ticket
+		return wanted
+	case len(losses) > 0 && wanted.Do != Action(procedure.Failover):
+		return Order{Ticket: status.Ticket, Do: AcceptLoss, Losses: losses}
+	}
+	return status.Taken
+}

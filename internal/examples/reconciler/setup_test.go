@@ -1,0 +1,5 @@
+package reconciler
+
+import "github.com/clusterlink-go/clusterlink/internal/testutil"
+
+func init() { testutil.Setup() }
