@@ -17,14 +17,17 @@ import (
 	"github.com/clusterlink-go/clusterlink/validate"
 )
 
-// Cluster is the control plane of one cluster. It remembers nothing outside its database, so a restart needs no code. Verbs,
-// the deletion of a link or a topic, and the calls of the other cluster go straight to the Worker.
+// Cluster is the control plane of one cluster. It remembers nothing outside its database, so a restart needs no code. The
+// deletion of a link or a topic, and the calls of the other cluster go straight to the Worker.
 type Cluster struct {
 	ID     string
 	DB     Database
 	Worker *work.Worker
 	// Table is DB if that is in memory, and nil otherwise. Tests read its maps.
 	Table *Table
+
+	// dryRun is a Worker whose requests store nothing.
+	dryRun *work.Worker
 }
 
 // Database is all that the control plane needs of your database. [SQL] and [Table] implement it.
@@ -47,7 +50,7 @@ func New(id string, db Database, brokers Brokers, peer work.Peer) *Cluster {
 	worker := work.New(db, brokers, peer)
 	worker.SetDeleteLog(brokers.DeleteLog)
 	table, _ := db.(*Table)
-	return &Cluster{ID: id, DB: db, Worker: worker, Table: table}
+	return &Cluster{ID: id, DB: db, Worker: worker, Table: table, dryRun: work.New(withoutSaves{db}, brokers, peer)}
 }
 
 // CreateLink validates a request and stores it. It does not check the other cluster, as with validate_link=false.
@@ -101,7 +104,8 @@ func (c *Cluster) updateLink(name string, change func(*LinkRow) error) error {
 	return c.DB.UpdateLink(ctx, name, change)
 }
 
-// CreateMirror validates a request, and creates the mirror topic.
+// CreateMirror validates a request, and creates the mirror topic. It rejects configs and a replication factor, because the
+// row of a topic has no place for them. To accept them, store them for your brokers before the first Fetch.
 func (c *Cluster) CreateMirror(ctx context.Context, linkName string, body []byte) error {
 	row, err := c.DB.LoadLinkRow(ctx, linkName)
 	if err != nil {
@@ -112,6 +116,13 @@ func (c *Cluster) CreateMirror(ctx context.Context, linkName string, body []byte
 	if err := validate.CreateMirror(row.Current(), request, &validate.Options{Literal: true}).Err(); err != nil {
 		return err
 	}
+	switch {
+	case len(request.Configs) > 0:
+		return &link.RequestError{Pointer: "/configs", Message: "This server can't set the configs of a mirror topic. Remove configs."}
+	case request.ReplicationFactor > 0:
+		return &link.RequestError{Pointer: "/replication_factor", Message: "This server can't set a replication factor. Remove replication_factor."}
+	}
+
 	_, err = c.Worker.CreateMirror(ctx, linkName, request.SourceTopicName)
 	return err
 }

@@ -33,6 +33,11 @@ func TestPostgres(t *testing.T) {
 	t.Run("clauses of the database", server.testDatabaseClauses)
 	t.Run("reversal by the loop", server.testReversal)
 	t.Run("queries", server.testQueries)
+	t.Run("requests for verbs", func(t *testing.T) {
+		testVerbRequests(t, func(id string, transport controlplane.Transport) *controlplane.Server {
+			return server.newTables(t)(id, transport)
+		})
+	})
 	t.Run("indexes", server.testIndexes)
 	t.Run("rejected changes of a link", server.testRejectedChanges)
 	t.Run("concurrent changes", server.testConcurrentChanges)
