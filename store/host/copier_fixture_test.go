@@ -23,6 +23,7 @@ import (
 // copying is a server on a Copier, under a [strictAuthorizer]. It reads the other server through its line.
 type copying struct {
 	*host.Copier
+	operator
 	t       testing.TB
 	id      string
 	name    string // of the process; empty means h
@@ -61,6 +62,7 @@ func newCopying(t testing.TB, prepare func(east, west *copying), configs ...stri
 	east.other, west.other = west, east
 	for _, s := range []*copying{east, west} {
 		s.t, s.backend, s.line = t, memstore.New(nil), &line{to: s.other}
+		s.operator = operator{t: t, id: s.id, running: s.parts}
 		s.logs = &fakeplane.Logs{Cluster: s.id}
 		s.log = fakeplane.Stored{Logs: s.logs, Before: s.callHook}
 	}
@@ -71,7 +73,7 @@ func newCopying(t testing.TB, prepare func(east, west *copying), configs ...stri
 	east.start()
 	west.start()
 	for _, s := range []*copying{east, west} {
-		s.createLink("dr", configs...)
+		s.createBidirectional("dr", s.other.id, configs...)
 	}
 	return east, west
 }
@@ -85,27 +87,6 @@ func (s *copying) callHook(ctx context.Context, method, topic string) error {
 		return (*hook)(ctx, method, topic)
 	}
 	return nil
-}
-
-func (s *copying) createLink(name string, configs ...string) {
-	r := link.NewCreateRequest(append([]string{"link.mode", "BIDIRECTIONAL", "bootstrap.servers", s.other.id + ":9092"}, configs...)...)
-	_, err := s.host.Cluster().CreateLink(asAdmin(s.t.Context()), name, r, nil)
-	s.must(err)
-}
-
-func (s *copying) alterLink(configs ...string) {
-	s.t.Helper()
-	s.must(alterLink(s.t.Context(), s.host.Cluster(), configs))
-}
-
-// alterLink sets configs of the link dr, which are given as pairs of key and value.
-func alterLink(ctx context.Context, c *store.Cluster, configs []string) error {
-	var changes []link.ConfigChange
-	for pair := range slices.Chunk(configs, 2) {
-		changes = append(changes, link.SetConfig(pair[0], pair[1]))
-	}
-	_, err := c.AlterLinkConfigs(asAdmin(ctx), "dr", link.NewAlterConfigsRequest(changes...), nil)
-	return err
 }
 
 // start begins a new process on the same log and store.
@@ -131,18 +112,13 @@ func (s *copying) start() {
 	s.runAgain()
 }
 
+func (s *copying) parts() (*store.Cluster, *host.Monitor) { return s.host.Cluster(), s.host.Monitor() }
+
 // runAgain calls Run of the present process, which the other cluster may be calling meanwhile.
 func (s *copying) runAgain() {
 	h := s.host
 	stop := runInBackground(s.t, func(ctx context.Context) error { return h.Run(ctx, s.runOptions) })
 	s.stop = func() { stop() }
-}
-
-func (s *copying) must(err error) {
-	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
 }
 
 func (s *copying) Dial(ctx context.Context, _ store.Link) (store.Peer, error) {
@@ -212,27 +188,6 @@ func (s *copying) compact(topic string) {
 	s.must(s.Compact(s.t.Context(), topic, s.edit(topic, func(t *fakeplane.Topic) { t.Partitions[0].Compact() })))
 }
 
-func (s *copying) createMirrors(topics ...string) {
-	s.t.Helper()
-	for _, topic := range topics {
-		_, err := s.host.Cluster().CreateMirror(asAdmin(s.t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
-		s.must(err)
-	}
-}
-
-func (s *copying) alter(verb link.Verb, topic string) {
-	s.t.Helper()
-	_, err := s.host.Cluster().AlterMirror(asAdmin(s.t.Context()), "dr", topic, verb, nil)
-	s.must(err)
-}
-
-func (s *copying) mirror(topic string) store.Mirror {
-	s.t.Helper()
-	m, err := s.host.Cluster().FindMirror(s.t.Context(), topic)
-	s.must(err)
-	return m
-}
-
 func (s *copying) end(topic string, partition int) (end int64) {
 	s.must(s.edit(topic, func(t *fakeplane.Topic) {
 		if partition < len(t.Partitions) {
@@ -263,8 +218,6 @@ func (s *copying) awaitStatus(topic string, status link.MirrorStatus, limit time
 	s.t.Helper()
 	s.await(fmt.Sprintf("%s is %s", topic, status), limit, func() bool { return s.mirror(topic).Status == status })
 }
-
-func (s *copying) health() error { return s.host.Monitor().Status().Err() }
 
 func (s *copying) wantValues(topic string, want ...string) {
 	s.t.Helper()

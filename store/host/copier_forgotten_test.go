@@ -314,7 +314,7 @@ func TestAnOlderStoreOpensNoMirrorTopic(t *testing.T) {
 		},
 		"an empty store that gets the link again": func(west *copying, _ []byte) {
 			west.restartWithStore(nil)
-			west.createLink("dr")
+			west.createBidirectional("dr", "east")
 		},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {

@@ -232,10 +232,10 @@ func TestMarkersAreNoSuspectedLossDownAChain(t *testing.T) {
 			}
 		})
 		north := &copying{t: t, id: "north", other: west, backend: memstore.New(nil), line: &line{to: west}, logs: &fakeplane.Logs{Cluster: "north"}}
+		north.operator = operator{t: t, id: north.id, running: north.parts}
 		north.log = fakeplane.Stored{Logs: north.logs}
 		north.start()
-		_, err := north.host.Cluster().CreateLink(asAdmin(t.Context()), "dr", link.NewCreateRequest("bootstrap.servers", "west:9092"), nil)
-		north.must(err)
+		north.createLink("dr", "west")
 		north.createMirrors("t")
 		settle()
 

@@ -140,8 +140,7 @@ func TestAMirrorTopicIsCreatedOnceWithItsConfigs(t *testing.T) {
 		east, west := newCopying(t, func(_, west *copying) { log = west.countCalls() })
 		east.produce("t", 0, "a")
 		request := &link.CreateMirrorRequest{SourceTopicName: "t", Configs: link.NewCreateRequest("segment.ms", "600000").Configs}
-		_, err := west.host.Cluster().CreateMirror(asAdmin(t.Context()), "dr", request, nil)
-		west.must(err)
+		west.createMirror("dr", request)
 		settle()
 
 		west.alter(link.Failover, "t")

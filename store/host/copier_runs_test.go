@@ -46,6 +46,7 @@ func runOverlapping(t *testing.T, name string, test func(o overlapping, first *c
 // start begins a process of east, with a Copier and a connection to the store of its own.
 func (o overlapping) start(name string) *copying {
 	p := &copying{t: o.T, id: "east", logs: o.east.logs, other: o.west, backend: faultkv.NewFull(o.east.backend)}
+	p.operator = operator{t: o.T, id: p.id, running: p.parts}
 	p.Copier = host.NewCopier(o.east.log, func(context.Context, *store.Link) (host.Source, error) { return o.east.line, nil })
 	var server host.Server = p
 	if o.wraps {

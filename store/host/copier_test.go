@@ -179,7 +179,7 @@ func TestWhoMayChangeATopic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := newCopying(t, nil)
 		for _, s := range []*copying{east, west} {
-			s.createLink("own", "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
+			s.createBidirectional("own", s.other.id, "topic.config.sync.include", "cleanup.policy,max.message.bytes,message.timestamp.type,message.timestamp.difference.max.ms")
 		}
 		for _, topic := range []string{"follows", "own-retention", "stopped"} {
 			east.produce(topic, 0, "a")
@@ -188,8 +188,7 @@ func TestWhoMayChangeATopic(t *testing.T) {
 		west.produce("compacted", 0, "a")
 		west.setTombstones("compacted", time.Hour)
 		west.createMirrors("follows", "stopped")
-		_, err := west.host.Cluster().CreateMirror(asAdmin(t.Context()), "own", &link.CreateMirrorRequest{SourceTopicName: "own-retention"}, nil)
-		west.must(err)
+		west.createMirror("own", &link.CreateMirrorRequest{SourceTopicName: "own-retention"})
 		settle()
 		west.alter(link.Failover, "stopped")
 		settle()
@@ -267,6 +266,7 @@ func TestASecondProcessTakesNoMissingTopicForDeleted(t *testing.T) {
 		settle()
 
 		second := &copying{t: t, id: "west", name: "second", other: east, backend: west.backend, line: west.line, log: fakeplane.Stored{Logs: &fakeplane.Logs{}}}
+		second.operator = operator{t: t, id: second.id, running: second.parts}
 		second.start()
 		time.Sleep(time.Minute)
 		if err := second.health(); err == nil || !strings.Contains(err.Error(), "a Copier is for one") {

@@ -43,7 +43,7 @@ func TestPromotionBelowMinISR(t *testing.T) {
 			east.leadBy(2)
 			time.Sleep(time.Minute)
 			west.wantShown(link.MirrorActive, "")
-			west.alter(verb)
+			west.alterAndWait(verb)
 			west.wantShown(waits, unreplicated)
 
 			east.produce(0, "d=1", "e=1")
@@ -62,7 +62,7 @@ func TestTheTargetOfAPromotion(t *testing.T) {
 	bubbleRun(t, "is kept while a producer goes on", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		east.leadBy(2)
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		east.produce(0, "d=1")
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorPendingStopped, unreplicated)
@@ -77,7 +77,7 @@ func TestTheTargetOfAPromotion(t *testing.T) {
 	bubbleRun(t, "is lowered when a new leader lacks the records", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		east.leadBy(2)
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		east.leadBy(0)
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorStopped, "")
@@ -85,7 +85,7 @@ func TestTheTargetOfAPromotion(t *testing.T) {
 	bubbleRun(t, "is the first known end", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		east.leadBy(store.UnknownOffset)
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		west.wantShown(link.MirrorPendingStopped, "the offsets of partition 0 are unknown")
 		east.leadBy(2)
 		time.Sleep(time.Minute)
@@ -94,7 +94,7 @@ func TestTheTargetOfAPromotion(t *testing.T) {
 	bubbleRun(t, "is found again after a restart", func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		east.leadBy(2)
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		west.must(west.stop())
 		west.run()
 		time.Sleep(time.Minute)
@@ -125,7 +125,7 @@ func TestAPromotionWarnsOfAProducerWithoutTheEndsOfLeaders(t *testing.T) {
 		})
 		west.must(west.stop())
 		east.produce(1, "x=1")
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		west.run()
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorStopped, "")
@@ -142,11 +142,11 @@ func TestTimestampStartKeepsTransactionWhole(t *testing.T) {
 		}, "mirror.start.offset.spec", "2100-01-01")
 		east.produce(0, "old=1", "a=1", "b=1")
 		east.with(func() { east.log(0).OpenFrom = 1 })
-		west.createMirror()
+		west.mirrorAndSettle()
 
 		east.produce(0, "c=1")
 		east.with(func() { east.log(0).OpenFrom = 0 })
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		west.wantLog(0, 1, 4, "a=1", "b=1", "c=1")
 	})
 }
@@ -168,10 +168,10 @@ func promoteBesideOwnCleaner(t *testing.T, checksGaps bool, rewrites *atomic.Int
 		}
 	})
 	east.produce(0, "k=old")
-	west.createMirror()
-	west.alter(link.Pause)
+	west.mirrorAndSettle()
+	west.alterAndWait(link.Pause)
 	east.produce(0, "k=")
-	west.alter(link.Promote)
+	west.alterAndWait(link.Promote)
 	return east, west
 }
 

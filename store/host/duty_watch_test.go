@@ -97,7 +97,7 @@ func TestALongFenceCancelsNoDrainOfAServersOwnPlane(t *testing.T) {
 				return result
 			}
 		})
-		west.alter(link.ReverseAndStart)
+		west.alterAndWait(link.ReverseAndStart)
 		time.Sleep(75 * time.Second)
 		return west
 	}

@@ -28,7 +28,7 @@ func (s *site) fetchDuty(topic string) store.Duty {
 
 func TestThousandAppendsReadTheStoreAsOneDoes(t *testing.T) {
 	_, west := newSites(t)
-	west.createMirrors("dr", "mirrored", "stopped")
+	west.createMirrors("mirrored", "stopped")
 	west.alter(link.Failover, "stopped")
 	_, err := seam.Of(west.cluster).Report(t.Context(), "dr", "stopped", fsm.MirrorEvent{Name: fsm.EventDrained}, nil)
 	west.must(err)
@@ -63,7 +63,7 @@ func TestThousandAppendsReadTheStoreAsOneDoes(t *testing.T) {
 
 func TestGateChecksEachNewWriter(t *testing.T) {
 	_, west := newSites(t)
-	west.createMirrors("dr", "t")
+	west.createMirrors("t")
 	ctx, fetch := t.Context(), west.fetchDuty("t")
 	var gate host.Gate
 	want := func(when string, err, want error) {
@@ -177,7 +177,7 @@ func TestGatesOfSeveralProcessesLoseNoRecord(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topics := numberedTopics("t", 9)
 		east, west := gatedServers(t, topics...)
-		west.createMirrors("dr", topics...)
+		west.createMirrors(topics...)
 		settle()
 
 		// Each producer tries both clusters, so it uses any moment in which the wrong one is writable.
@@ -218,7 +218,7 @@ func TestGatesOfSeveralProcessesLoseNoRecord(t *testing.T) {
 func TestGateRejectsProducersAfterARestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := gatedServers(t, "t")
-		west.createMirrors("dr", "t")
+		west.createMirrors("t")
 		east.must(east.produce("t", "kept"))
 		settle()
 		west.alter(link.Failover, "t")
@@ -257,7 +257,7 @@ func TestGateFollowsDeletions(t *testing.T) {
 		for _, topic := range topics {
 			west.must(errors.Join(east.produce(topic, "east"), west.produce(topic, "deleted")))
 			west.reset(topic, nil)
-			west.createMirrors("dr", topic)
+			west.createMirrors(topic)
 			if err := west.produce(topic, "early"); !errors.Is(err, host.ErrReadOnly) {
 				t.Errorf("a producer of the new mirror topic gets %v", err)
 			}
@@ -282,7 +282,7 @@ func TestGateFollowsDeletions(t *testing.T) {
 func TestGateFollowsAnImport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, from := newSites(t)
-		from.createMirrors("dr", "paused", "active", "forgotten")
+		from.createMirrors("paused", "active", "forgotten")
 		from.alter(link.Pause, "paused")
 		var export bytes.Buffer
 		from.must(from.cluster.Export(t.Context(), &export, nil))
@@ -317,7 +317,7 @@ func TestGateClosesForAMirrorTopicThatWasStoredLate(t *testing.T) {
 			west.must(gate.AdmitProducer(t.Context(), west.cluster, "t"))
 			time.Sleep(late)
 			west.must(gate.AdmitProducer(t.Context(), west.cluster, "t"))
-			west.createMirrors("dr", "t")
+			west.createMirrors("t")
 
 			time.Sleep(max(late, time.Second))
 			for range 2 {

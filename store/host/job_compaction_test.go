@@ -43,8 +43,8 @@ func (p *compacting) Fetch(ctx context.Context, job *host.Job) error {
 func TestNoRecordIsCompactedThatTheSourceKeeps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
-		west.link("topic.config.sync.ms", "600000")
-		west.mirror("a")
+		west.createLink("dr", "east", "topic.config.sync.ms", "600000")
+		west.createMirrors("a")
 		east.setConfig("a", "cleanup.policy", "compact")
 		east.produce("a", 12)
 		plane := &compacting{DataPlane: west, broker: west}
@@ -96,12 +96,12 @@ func TestAGapShowsACompactionDuringAPause(t *testing.T) {
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
 			east, west := mirroredLogs(t, uncompactedWith(c.retention))
-			west.alter(link.Pause)
+			west.alterAndWait(link.Pause)
 			east.produce(0, "a=", "d=1")
 			if c.cleans {
 				east.with(east.log(0).Compact)
 			}
-			west.alter(link.Promote)
+			west.alterAndWait(link.Promote)
 			west.wantShown(c.status, c.reason)
 		})
 	}
@@ -119,9 +119,9 @@ func TestOldGapsOfAnUncompactedSourceAreNoLoss(t *testing.T) {
 				return nil
 			}
 		})
-		west.createMirror()
+		west.mirrorAndSettle()
 		time.Sleep(time.Minute)
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		west.wantShown(link.MirrorStopped, "")
 		west.wantLog(0, 0, 5, "a=1", "b=1", "c=3")
 	})
@@ -142,7 +142,7 @@ func TestAGapFromAnUnwatchedTimeGetsAWarning(t *testing.T) {
 	} {
 		bubbleRun(t, c.name, func(t *testing.T) {
 			east, west := mirroredLogs(t, uncompactedWith(time.Hour))
-			west.alter(link.Pause)
+			west.alterAndWait(link.Pause)
 			time.Sleep(c.pause)
 			east.produce(0, "a=", "d=1")
 			if c.cleans {
@@ -152,14 +152,14 @@ func TestAGapFromAnUnwatchedTimeGetsAWarning(t *testing.T) {
 				west.must(west.stop())
 				west.run()
 			}
-			west.alter(link.Resume)
+			west.alterAndWait(link.Resume)
 
 			time.Sleep(2 * time.Minute)
 			east.with(func() { // a gap that comes while the source is watched
 				east.log(0).End++
 			})
 			east.produce(0, "e=1")
-			west.alter(link.Promote)
+			west.alterAndWait(link.Promote)
 			west.wantShown(link.MirrorStopped, "")
 			west.wantWarnings("were not watched", c.warnings)
 		})

@@ -118,7 +118,7 @@ func TestAMissingLogOfAnOwnDataPlaneEndsNoMirroring(t *testing.T) {
 
 	forEachMissingLogRule(t, "in a promotion", func(t *testing.T, _, west *logServer) {
 		mount := west.unmount()
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		west.wantShown(link.MirrorPendingStopped, logIsMissing)
 		mount()
 		west.wantShown(link.MirrorStopped, "")
@@ -126,9 +126,9 @@ func TestAMissingLogOfAnOwnDataPlaneEndsNoMirroring(t *testing.T) {
 	})
 
 	forEachMissingLogRule(t, "at the fence of a restore", func(t *testing.T, east, west *logServer) {
-		west.alter(link.Failover)
+		west.alterAndWait(link.Failover)
 		east.must(east.stop())
-		east.alter(link.TruncateAndRestore)
+		east.alterAndWait(link.TruncateAndRestore)
 		mount := east.unmount()
 		east.run()
 		time.Sleep(time.Minute)
@@ -144,7 +144,7 @@ func TestWhatEndsAMirrorTopicWithoutALogOnAnOwnDataPlane(t *testing.T) {
 		west.unmount()
 		time.Sleep(time.Minute)
 		west.with(func() { west.id = "of-the-next-log" })
-		west.alter(link.Failover)
+		west.alterAndWait(link.Failover)
 		west.must(new(host.Gate).AdmitProducer(t.Context(), west.cluster, "t"))
 		west.must(west.monitor.Status().Err())
 		east.wantNoRestore("") // it would cut all records
@@ -446,7 +446,7 @@ func TestARestoreThatIsRepeatedAfterAMissingLogLogsItsCut(t *testing.T) {
 
 func TestAFailoverEndsARestoreWithoutALogOnAnOwnDataPlane(t *testing.T) {
 	forEachMissingLogRule(t, "in PENDING_RESTORE", func(t *testing.T, east, west *logServer) {
-		west.alter(link.Failover)
+		west.alterAndWait(link.Failover)
 		east.produce(0, "d=1")
 		guard := east.Guard
 		var isUnmounted atomic.Bool
@@ -459,11 +459,11 @@ func TestAFailoverEndsARestoreWithoutALogOnAnOwnDataPlane(t *testing.T) {
 		}
 		east.run()
 		settle()
-		east.alter(link.TruncateAndRestore)
+		east.alterAndWait(link.TruncateAndRestore)
 		east.wantShown(link.MirrorFailed, "The restore was interrupted")
 
 		east.with(func() { east.id = "of-the-next-log" })
-		east.alter(link.Failover)
+		east.alterAndWait(link.Failover)
 		east.must(new(host.Gate).AdmitProducer(t.Context(), east.cluster, "t"))
 		east.must(east.monitor.Status().Err())
 		west.wantNoRestore("") // it would cut all records

@@ -14,14 +14,14 @@ func TestTasksRecoverSoonAfterTheOtherHalfIsCreated(t *testing.T) {
 			t.Helper()
 			east.await("the half is missed", 2*time.Minute, inError)
 			time.Sleep(after)
-			west.createLink(name)
+			west.createBidirectional(name, "east")
 			east.await("the half is found", limit, func() bool { return !inError() })
 		}
 
 		time.Sleep(2 * time.Second)
-		east.createLink("soon")
+		east.createBidirectional("soon", "west")
 		createLater("soon", 2500*time.Millisecond, time.Second)
-		east.createLink("late")
+		east.createBidirectional("late", "west")
 		createLater("late", 11*time.Minute, 10*time.Second)
 		west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
 		createLater("dr", 2500*time.Millisecond, time.Second)

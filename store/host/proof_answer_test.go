@@ -50,7 +50,7 @@ func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
 		}, alter(link.ReverseAndStart)},
 		{"restore", func(t *testing.T) *logServer {
 			east, west := mirroredLogs(t, nil)
-			west.alter(link.Failover)
+			west.alterAndWait(link.Failover)
 			return east
 		}, alter(link.TruncateAndRestore)},
 	} {
@@ -71,10 +71,10 @@ func TestNoRequestIsAcceptedOnTheWordOfAnotherCluster(t *testing.T) {
 func TestNoTopicIsTruncatedOnTheWordOfAnotherCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
-		west.alter(link.Failover)
+		west.alterAndWait(link.Failover)
 		east.produce(0, "d=1")
 		release := east.hold(fsm.Fence, store.ErrNotYet)
-		east.alter(link.TruncateAndRestore)
+		east.alterAndWait(link.TruncateAndRestore)
 
 		east.peer.Store(new(renamedPeer(west.cluster, "north")))
 		release()
@@ -107,7 +107,7 @@ func TestAReversalNamesAnotherClusterAtTheAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		west.hold(fsm.Drain, store.ErrNotYet)
-		west.alter(link.ReverseAndStart)
+		west.alterAndWait(link.ReverseAndStart)
 		west.peer.Store(new(renamedPeer(east.cluster, "north")))
 		time.Sleep(2 * time.Minute)
 		if reasons := west.shown().TransitionErrors; len(reasons) != 2 || !strings.Contains(reasons[1].ErrorMessage, "a cluster with another ID") {
@@ -127,7 +127,7 @@ func TestACopyOfTheOtherClusterIsNotFenced(t *testing.T) {
 		east.must(north.Import(t.Context(), strings.NewReader(strings.ReplaceAll(export.String(), `"east"`, `"north"`))))
 
 		west.peer.Store(new(store.Peer(north)))
-		west.alter(link.ReverseAndStart)
+		west.alterAndWait(link.ReverseAndStart)
 		time.Sleep(30 * time.Second)
 		if m, err := north.GetMirror(asAdmin(t.Context()), "dr", "t"); !errors.Is(err, store.ErrMirrorNotFound) {
 			t.Errorf("the topic of the copy is %s, %v", m.Status, err)
@@ -204,7 +204,7 @@ var allDrained = fsm.MirrorEvent{Name: fsm.EventDrained, Facts: fsm.CaughtUp | f
 func drainingLogs(t *testing.T) (east, west *logServer) {
 	east, west = mirroredLogs(t, nil)
 	west.hold(fsm.Drain, store.ErrNotYet)
-	west.alter(link.ReverseAndStart)
+	west.alterAndWait(link.ReverseAndStart)
 	west.must(west.stop())
 	return east, west
 }

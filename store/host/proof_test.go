@@ -40,7 +40,7 @@ func TestOnlyTheOtherClusterReleasesAFence(t *testing.T) {
 		bubbleRun(t, answers, func(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
 			release := west.hold(fsm.Drain, store.ErrNotYet)
-			west.alter(link.ReverseAndStart)
+			west.alterAndWait(link.ReverseAndStart)
 
 			wrong := east.cluster
 			if answers == "a stranger" {
@@ -67,7 +67,7 @@ func TestALostAnswerEndsNoReversalWhoseFenceWasReleased(t *testing.T) {
 		bubbleRun(t, strconv.Itoa(int(before)), func(t *testing.T) {
 			east, west := mirroredLogs(t, nil)
 			release := west.hold(fsm.Drain, store.ErrNotYet)
-			west.alter(link.ReverseAndStart)
+			west.alterAndWait(link.ReverseAndStart)
 			east.must(east.cluster.DeleteLink(asAdmin(t.Context()), "dr", &store.DeleteLinkOptions{Force: true}))
 
 			var questions atomic.Int32
@@ -91,7 +91,7 @@ func TestAReversalShowsWhyTheFenceWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := mirroredLogs(t, nil)
 		release := east.hold(fsm.Fence, host.Stalled(link.TaskInvalidRequest, errors.New("a transaction is open")))
-		west.alter(link.ReverseAndStart)
+		west.alterAndWait(link.ReverseAndStart)
 		time.Sleep(time.Minute)
 		west.wantShown(link.MirrorPendingSynchronize, "INVALID_REQUEST_ERROR")
 
@@ -104,9 +104,9 @@ func TestAReversalShowsWhyTheFenceWaits(t *testing.T) {
 func TestANewHostWaitsBeforeItFences(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
-		east.link("link.mode", "BIDIRECTIONAL")
-		west.link(append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
-		west.mirror("a")
+		east.createLink("dr", "west", "link.mode", "BIDIRECTIONAL")
+		west.createLink("dr", "east", append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
+		west.createMirrors("a")
 		east.run()
 		west.run()
 		_, err := west.cluster.AlterMirror(asAdmin(t.Context()), "dr", "a", link.ReverseAndStart, nil)
@@ -135,9 +135,9 @@ func TestTheIDOfASourceIsLearntLater(t *testing.T) {
 		east.must(err)
 		west.peer.Store(new(store.Peer(unknown)))
 		east.produce(0, "a=1")
-		west.createMirror()
+		west.mirrorAndSettle()
 		west.peer.Store(nil)
-		west.alter(link.Failover)
+		west.alterAndWait(link.Failover)
 
 		east.with(func() { east.id = "replaced" })
 		if _, err := east.cluster.AlterMirror(asAdmin(t.Context()), "dr", "t", link.TruncateAndRestore, nil); err == nil {
@@ -149,9 +149,9 @@ func TestTheIDOfASourceIsLearntLater(t *testing.T) {
 func TestTheStatusCountsTasksInError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
-		east.link("link.mode", "BIDIRECTIONAL")
-		west.link(append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
-		west.mirror("a")
+		east.createLink("dr", "west", "link.mode", "BIDIRECTIONAL")
+		west.createLink("dr", "east", append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
+		west.createMirrors("a")
 		west.run()
 		time.Sleep(time.Minute)
 		if n := west.monitor.Status().TasksInError; n != 0 {

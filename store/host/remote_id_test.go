@@ -22,7 +22,7 @@ func TestALinkKeepsToTheFirstClusterThatAnswers(t *testing.T) {
 		learn func(west *broker)
 	}{
 		"in a probe":              {[]string{"acl.sync.ms", "3600000"}, func(*broker) { time.Sleep(2 * time.Minute) }},
-		"at a new mirror topic":   {slices.Concat(rareProbes, []string{"acl.sync.ms", "3600000"}), func(west *broker) { west.mirror("a") }},
+		"at a new mirror topic":   {slices.Concat(rareProbes, []string{"acl.sync.ms", "3600000"}), func(west *broker) { west.createMirrors("a") }},
 		"before an ACL is copied": {rareProbes, func(*broker) { time.Sleep(time.Minute) }},
 	} {
 		bubbleRun(t, name, func(t *testing.T) {
@@ -96,7 +96,6 @@ func (s *copying) mirrorWithoutID(topic string, configs ...string) {
 	ctx, request := asAdmin(s.t.Context()), link.NewCreateRequest(append(configs, "bootstrap.servers", s.other.id+":9092")...)
 	_, err := s.host.Cluster().CreateLink(ctx, "blind", request, &store.CreateLinkOptions{SkipRemote: true})
 	s.must(err)
-	_, err = s.host.Cluster().CreateMirror(ctx, "blind", &link.CreateMirrorRequest{SourceTopicName: topic}, nil)
-	s.must(err)
+	s.createMirror("blind", &link.CreateMirrorRequest{SourceTopicName: topic})
 	settle()
 }

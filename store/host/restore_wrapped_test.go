@@ -54,7 +54,7 @@ func TestACopierThatOnlyServesHoldsUpNoRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, _ := failedOverAtThree(t, false)
 		host.NewCopier(fakeplane.Stored{Logs: east.Logs}, nil).Bind(east.cluster)
-		east.alter(link.TruncateAndRestore)
+		east.alterAndWait(link.TruncateAndRestore)
 		east.wantShown(link.MirrorActive, "")
 	})
 }

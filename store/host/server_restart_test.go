@@ -50,9 +50,9 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 				east, west := newCopying(t, nil)
 				west.restartWith(keys)
 				west.must(west.host.Cluster().DeleteLink(asAdmin(t.Context()), "dr", nil))
-				west.createLink("dr", login...)
-				west.createLink("open")
-				east.createLink("open")
+				west.createBidirectional("dr", "east", login...)
+				west.createBidirectional("open", "east")
+				east.createBidirectional("open", "west")
 				wantLink := func(name, phrase string) {
 					t.Helper()
 					if reply := west.host.Cluster().Do(asAdmin(t.Context()), store.Call{Operation: link.OpGetLink, Link: name}); !bytes.Contains(reply.Body, []byte(phrase)) {
@@ -62,8 +62,7 @@ func TestAFailoverNeedsNoKeyAfterARestart(t *testing.T) {
 				for _, topic := range []string{"orders", "kept"} {
 					east.produce(topic, 0, "a")
 					request := &link.CreateMirrorRequest{SourceTopicName: topic, Configs: []link.Config{link.NewConfig("vendor.token", "sealed")}}
-					_, err := west.host.Cluster().CreateMirror(asAdmin(t.Context()), "dr", request, nil)
-					west.must(err)
+					west.createMirror("dr", request)
 					west.awaitEnd(topic, 0, 1, 5*time.Second)
 				}
 

@@ -198,7 +198,7 @@ func TestAStallOfAnyDataPlaneIsShown(t *testing.T) {
 						return nil, c.afterCheck(ctx, job)
 					}
 				})
-				west.createMirror()
+				west.mirrorAndSettle()
 				time.Sleep(62 * time.Second)
 				for range testsize.Of(20, 60) {
 					time.Sleep(2 * time.Second)

@@ -98,8 +98,8 @@ func TestAFailureThatNoRestartExplainsIsAnAlarmAtOnce(t *testing.T) {
 func TestTasksThatFailDuringARestartAreNoAlarm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, west := newBrokers(t)
-		west.link()
-		west.mirror("a")
+		west.createLink("dr", "east")
+		west.createMirrors("a")
 		west.run()
 		time.Sleep(time.Minute)
 
@@ -139,7 +139,7 @@ func TestALongWaitHasAReason(t *testing.T) {
 				waiter = east
 			}
 			waits.Store(true)
-			west.alter(c.verb)
+			west.alterAndWait(c.verb)
 			time.Sleep(20 * time.Second)
 			for range testsize.Of(10, 30) { // the reason does not come and go
 				waiter.wantShown(c.status, c.reason)
@@ -164,7 +164,7 @@ func TestALongWaitHasAReason(t *testing.T) {
 		for range 500 {
 			east.produce(0, "x=1")
 		}
-		west.alter(link.Promote)
+		west.alterAndWait(link.Promote)
 		time.Sleep(2 * time.Minute)
 		if d := west.shown(); d.MirrorStatus != link.MirrorPendingStopped || len(d.TransitionErrors) > 0 {
 			t.Errorf("the topic is %s with %+v", d.MirrorStatus, d.TransitionErrors)

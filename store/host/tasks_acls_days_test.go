@@ -16,7 +16,7 @@ var aclDays = []struct {
 	start         aclStart
 	play          func(*aclDay)
 }{
-	{"the first sync", "", withoutTopics, func(d *aclDay) { d.west.mirror("orders", "payments"); d.check() }},
+	{"the first sync", "", withoutTopics, func(d *aclDay) { d.west.createMirrors("orders", "payments"); d.check() }},
 	{"a link only for ACLs", "", withoutTopics, (*aclDay).changeOnEast},
 	{"steady, managed on the source", "", oneWay, (*aclDay).changeOnEast},
 	{"steady, managed on both", "", oneWay, (*aclDay).changeOnBoth},
@@ -145,7 +145,7 @@ var aclDays = []struct {
 	}},
 	{"a new topic of a rebuilt source is mirrored", "n", oneWay, func(d *aclDay) {
 		d.rebuildEast(10 * time.Minute)
-		d.west.mirror("new")
+		d.west.createMirrors("new")
 		d.check()
 	}},
 	{"a store from before the failover", "W", oneWay, func(d *aclDay) {
@@ -174,7 +174,7 @@ var aclDays = []struct {
 	{"a standby is paused and resumed beside a rebuilt source", "n", asStandby, func(d *aclDay) {
 		d.east.rebuild()
 		time.Sleep(time.Minute)
-		d.west.mirror("audit")
+		d.west.createMirrors("audit")
 		d.alter(d.west, link.Pause, standbyTopics...)
 		d.alter(d.west, link.Resume, standbyTopics...)
 		d.check()

@@ -69,17 +69,17 @@ func newACLDay(t *testing.T, start aclStart, interruption aclInterruption) *aclD
 	d.order(d.east, aclsOfBoth, "")
 	switch start {
 	case oneWay:
-		d.west.link(syncAllACLs...)
-		d.west.mirror("orders", "payments")
+		d.west.createLink("dr", d.west.other.id, syncAllACLs...)
+		d.west.createMirrors("orders", "payments")
 	case bothWays:
-		d.east.link("link.mode", "BIDIRECTIONAL")
-		d.west.link(append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllACLs...)...)
-		d.west.mirror("orders", "payments")
+		d.east.createLink("dr", d.east.other.id, "link.mode", "BIDIRECTIONAL")
+		d.west.createLink("dr", d.west.other.id, append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllACLs...)...)
+		d.west.createMirrors("orders", "payments")
 	case withoutTopics:
-		d.west.link(syncAllACLs...)
+		d.west.createLink("dr", d.west.other.id, syncAllACLs...)
 	case asStandby:
-		d.west.link(slices.Concat(syncAllACLs, autoCreateAll)...)
-		d.west.mirror(standbyTopics...)
+		d.west.createLink("dr", d.west.other.id, slices.Concat(syncAllACLs, autoCreateAll)...)
+		d.west.createMirrors(standbyTopics...)
 	}
 
 	d.stopEast = d.east.run()
@@ -326,7 +326,7 @@ func (d *aclDay) failBack() {
 func (d *aclDay) drill(during func(), topics ...string) {
 	d.alter(d.west, link.Failover, topics...)
 	during()
-	d.endHold(func() { d.deleteOnWest(topics...); d.west.mirror(topics...) })
+	d.endHold(func() { d.deleteOnWest(topics...); d.west.createMirrors(topics...) })
 }
 
 func (d *aclDay) deleteOnWest(topics ...string) {

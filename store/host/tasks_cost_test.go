@@ -26,9 +26,9 @@ func TestTasksCostOfRounds(t *testing.T) {
 				east.commit(fmt.Sprint("g", i%groups), topic, offset)
 			}
 		}
-		west.link(slices.Concat(syncACLsOfAnn, []string{"consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
+		west.createLink("dr", "east", slices.Concat(syncACLsOfAnn, []string{"consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
 			{"name":"g","patternType":"PREFIXED","filterType":"INCLUDE"},{"name":"absent","patternType":"LITERAL","filterType":"INCLUDE"}]}`})...)
-		west.mirror(topics...)
+		west.createMirrors(topics...)
 		commitAll(1)
 		kafka := west.runLikeKafka()
 		time.Sleep(45 * time.Second) // renewals have begun

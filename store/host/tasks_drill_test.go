@@ -31,7 +31,7 @@ func (b *broker) failOver(topic string) {
 	b.t.Helper()
 	b.alter(link.Failover, topic)
 	time.Sleep(time.Minute)
-	b.wantStatus(topic, link.MirrorStopped, "")
+	b.wantStatusAndReason(topic, link.MirrorStopped, "")
 }
 
 func TestAStoppedGroupThatIsAheadIsAnAlarm(t *testing.T) {
@@ -85,12 +85,12 @@ func TestAVerbThatWaitsForAGroupHasWaysOut(t *testing.T) {
 					west.drill(8)
 					west.alter(verb, "a")
 					time.Sleep(2 * time.Minute)
-					west.wantStatus("a", link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
+					west.wantStatusAndReason("a", link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
 					west.wantOffset("g", "a", 8)
 
 					wayOut(west.broker)
 					time.Sleep(time.Minute)
-					west.wantStatus("a", link.MirrorStopped, "")
+					west.wantStatusAndReason("a", link.MirrorStopped, "")
 					west.wantOffset("g", "a", 3)
 				})
 			})
@@ -253,11 +253,10 @@ func TestAMarkThatCannotBeStoredIsShownAndRepeated(t *testing.T) {
 func TestTheHintsNameTheGroupOfTheFilters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
-		west.link(append([]string{"cluster.link.prefix", "east.", "consumer.group.prefix.enable", "true"}, syncAllGroups...)...)
+		west.createLink("dr", "east", append([]string{"cluster.link.prefix", "east.", "consumer.group.prefix.enable", "true"}, syncAllGroups...)...)
 		east.produce("a", 10)
 		east.commit("g", "a", 3)
-		_, err := west.cluster.CreateMirror(asAdmin(t.Context()), "dr", &link.CreateMirrorRequest{SourceTopicName: "a", MirrorTopicName: "east.a"}, nil)
-		west.must(err)
+		west.createMirror("dr", &link.CreateMirrorRequest{SourceTopicName: "a", MirrorTopicName: "east.a"})
 		stop := west.run()
 		time.Sleep(time.Minute)
 
@@ -291,8 +290,8 @@ func (p partlyReadable) GroupOffsets(ctx context.Context, remote *store.Link, se
 func TestANewGroupIsCopiedBesideAnUnreadableOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, west := newBrokers(t)
-		west.link(syncAllGroups...)
-		west.mirror("a")
+		west.createLink("dr", "east", syncAllGroups...)
+		west.createMirrors("a")
 		opts := west.options()
 		opts.Tasks.Offsets = partlyReadable{west}
 		west.runWith(west, opts)
@@ -311,10 +310,10 @@ func TestAFailbackWaitsForNoGroup(t *testing.T) {
 			east, west := newBrokers(t)
 			stops := map[*broker]func() error{}
 			for _, b := range []*broker{east, west} {
-				b.link(append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
+				b.createLink("dr", b.other.id, append([]string{"link.mode", "BIDIRECTIONAL"}, syncAllGroups...)...)
 				stops[b] = b.run()
 			}
-			west.mirror("a")
+			west.createMirrors("a")
 			east.commit("g", "a", 3)
 			time.Sleep(time.Minute)
 			west.failOver("a")
@@ -334,7 +333,7 @@ func TestAFailbackWaitsForNoGroup(t *testing.T) {
 			}
 			request(east, link.TruncateAndRestore)
 			request(east, link.ReverseAndStart)
-			east.wantStatus("a", link.MirrorStopped, "")
+			east.wantStatusAndReason("a", link.MirrorStopped, "")
 			east.wantOffset("g", "a", 3)
 			west.must(errors.Join(east.monitor.Status().Err(), west.monitor.Status().Err()))
 		})
@@ -345,8 +344,8 @@ func TestLastSyncFindsAnOpenCommitAmongManyGroups(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		east, b := newBrokers(t)
 		topics := numberedTopics("t", 100)
-		b.link(syncAllGroups...)
-		b.mirror(topics...)
+		b.createLink("dr", b.other.id, syncAllGroups...)
+		b.createMirrors(topics...)
 		east.produce("other", 10)
 		for _, group := range numberedTopics("g", 1100) {
 			east.commit(group, "other", 1)
@@ -359,8 +358,8 @@ func TestLastSyncFindsAnOpenCommitAmongManyGroups(t *testing.T) {
 
 		west.alter(link.Promote, topics...)
 		time.Sleep(20 * time.Second)
-		west.wantStatus(topics[0], link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
-		west.wantStatus(topics[1], link.MirrorStopped, "")
+		west.wantStatusAndReason(topics[0], link.MirrorPendingStopped, link.TaskConsumerGroupInUse)
+		west.wantStatusAndReason(topics[1], link.MirrorStopped, "")
 	})
 }
 

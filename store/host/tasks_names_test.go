@@ -13,16 +13,16 @@ func TestLegalGroupNameInAFilterOfAHost(t *testing.T) {
 		t.Run(group, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				east, west := newBrokers(t)
-				west.link("consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
+				west.createLink("dr", "east", "consumer.offset.sync.enable", "true", "consumer.offset.group.filters", `{"groupFilters":[
 					{"name":"g","patternType":"LITERAL","filterType":"INCLUDE"},{"name":"`+group+`","patternType":"LITERAL","filterType":"INCLUDE"}]}`)
-				west.mirror("a")
+				west.createMirrors("a")
 				east.commit("g", "a", 3)
 				east.commit(group, "a", 4)
 				west.run()
 
 				west.alter(link.Promote, "a")
 				time.Sleep(10 * time.Minute)
-				west.wantStatus("a", link.MirrorStopped, "")
+				west.wantStatusAndReason("a", link.MirrorStopped, "")
 				west.wantOffset("g", "a", 3)
 				west.wantOffset(group, "a", 4)
 			})

@@ -65,7 +65,7 @@ func TestAMissingLogOfATopicWithoutADutyIsAnAlarm(t *testing.T) {
 	}
 
 	forEachMissingLogRule(t, "an own data plane", func(t *testing.T, _, west *logServer) {
-		west.alter(link.Pause)
+		west.alterAndWait(link.Pause)
 		mount := west.unmount()
 		time.Sleep(time.Minute)
 		if err := west.monitor.Status().Err(); !errors.Is(err, host.ErrLogMissing) {
