@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -92,6 +91,15 @@ func TestAFailoverResetsReleasedGroupsToTheStoredOffsets(t *testing.T) {
 // West has granted a permission that east does not have, and now revokes another one.
 func TestReleasedLinksThatWithholdACLs(t *testing.T) {
 	inStoreAndExport(t, func(t *testing.T, origin string, east, west *syncing) {
+		wantACLs := func(when, want string) {
+			t.Helper()
+			for _, name := range aclLinks {
+				if got := east.describeACLs(name); got != want {
+					t.Errorf("%s, %s has %s, want %s", when, name, got, want)
+				}
+			}
+		}
+
 		east.start()
 		west.start()
 		time.Sleep(time.Minute)
@@ -101,19 +109,19 @@ func TestReleasedLinksThatWithholdACLs(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 
 		wantHeldAnswers(t, origin+" later ", map[string]string{"acls-rebuilt": east.describeACLs("acls-rebuilt")})
-		got := strings.Replace(east.describeACLs("acls-stopped"), `"ALLOW User:revoked" `, "", 1)
-		wantHeldAnswers(t, origin+" later ", map[string]string{"acls-stopped": got})
+		wantACLs("after a revocation", `IN_ERROR ["ALLOW User:revoked" "ALLOW User:stays" "DENY User:denied"]`)
 
 		for _, name := range aclLinks {
 			must(t, east.AlterACLs(t.Context(), []validate.ACL{readACL(name, "granted", "ALLOW")}, []validate.ACL{readACL(name, "revoked", "ALLOW")}))
 		}
 		time.Sleep(time.Minute)
+		wantACLs("with equal ACLs", `ACTIVE ["ALLOW User:granted" "ALLOW User:stays" "DENY User:denied"]`)
+
 		for _, name := range aclLinks {
-			const want = `ACTIVE ["ALLOW User:granted" "ALLOW User:stays" "DENY User:denied"]`
-			if got := east.describeACLs(name); got != want {
-				t.Errorf("with equal ACLs, %s has %s, want %s", name, got, want)
-			}
+			must(t, west.AlterACLs(t.Context(), []validate.ACL{readACL(name, "later", "ALLOW")}, nil))
 		}
+		time.Sleep(time.Minute)
+		wantACLs("after a later grant", `IN_ERROR ["ALLOW User:granted" "ALLOW User:stays" "DENY User:denied"]`)
 	})
 }
 
