@@ -58,6 +58,16 @@ func TestRecoveryHasEachWarning(t *testing.T) {
 	}
 }
 
+// A search of the page's file finds a message only if no line break is within its words.
+func TestRecoveryKeepsEachQuotationOnOneLine(t *testing.T) {
+	_, pages := readPages(t)
+	for i, line := range strings.Split(pages[recoveryPage], "\n") {
+		if strings.Count(line, `"`)%2 != 0 {
+			t.Errorf("%s:%d: a quotation begins or ends on another line", recoveryPage, i+1)
+		}
+	}
+}
+
 // warnings returns the messages that a file logs as warnings or errors. Such a call has one of these levels among its
 // arguments, or a name that begins with "warn".
 func warnings(file *ast.File) (messages []string) {
