@@ -124,7 +124,8 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 
 func TestAFailureShrinksToCodeThatFailsAgain(t *testing.T) {
 	setChecks(t, 100)
-	setFlag(t, "rapid.seed", "1")
+	setFlag(t, "rapid.seed", "1000001")
+	setFlag(t, "rapid.shrinktime", "1h") // so that the result does not depend on the machine's speed
 	for _, c := range []struct {
 		plant  plant
 		law    string

@@ -10,6 +10,14 @@ import (
 // because it knows only the drawn bits. This one takes about a hundred.
 func shrink(failed *result, open Open) *result {
 	deadline := time.Now().Add(shrinkTime())
+	if failed.scenario.Topics > fewTopics && time.Now().Before(deadline) { // many topics would make each later run slow
+		s := failed.scenario
+		s.Topics = fewTopics
+		if r := s.run(open); r.breaksLawOf(failed) {
+			failed = r
+		}
+	}
+
 	for shrinks := true; shrinks; {
 		shrinks = false
 		// The position stays after a success, so that the fields before it are tried again only in the next round.
@@ -19,7 +27,7 @@ func shrink(failed *result, open Open) *result {
 				break
 			}
 			s, _ := reflect.TypeAssert[Scenario](candidates[i])
-			if r := s.run(open); r.failure != "" && r.law == failed.law {
+			if r := s.run(open); r.breaksLawOf(failed) {
 				failed, shrinks = r, true
 			} else {
 				i++
@@ -28,6 +36,8 @@ func shrink(failed *result, open Open) *result {
 	}
 	return failed
 }
+
+func (r *result) breaksLawOf(failed *result) bool { return r.failure != "" && r.law == failed.law }
 
 // shrinkTime returns the value of -rapid.shrinktime.
 func shrinkTime() time.Duration {
