@@ -1,7 +1,9 @@
 package main
 
 import (
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/internal/testutil"
@@ -21,6 +23,26 @@ func TestNightlyJob(t *testing.T) {
 	}
 	if !slices.Contains(g.env, "CLUSTERLINK_FULL_SIZE=1") {
 		t.Error("the tests don't have their full size")
+	}
+}
+
+func TestTheGateAndCIAskForTheGatesSize(t *testing.T) {
+	const setting = "CLUSTERLINK_GATE=1"
+	t.Setenv("CLUSTERLINK_GATE", "")
+	g, err := newGate(t.Context(), options{}, t.Output())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Contains(g.env, setting) {
+		t.Errorf("the gate does not set %s", setting)
+	}
+
+	script, err := os.ReadFile("../../.ci/run")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(script), "\nexport "+setting) {
+		t.Errorf(".ci/run runs go test itself, but does not set %s", setting)
 	}
 }
 

@@ -188,6 +188,7 @@ var (
 
 func TestTheLogOfAnHourOfTrouble(t *testing.T) {
 	const linkIsBack = "from=UNAVAILABLE to=ACTIVE"
+	everyNth := testsize.OfThree(13, 1, 1)
 	sizes := []int{1}
 	if testsize.Full() && !testing.Short() { // under the race detector, 100 topics would exceed the package's time limit
 		sizes = append(sizes, 100)
@@ -215,7 +216,7 @@ func TestTheLogOfAnHourOfTrouble(t *testing.T) {
 		{"west Append", "fails", fails, "I/O error", "records are appended again"},
 		{"west Append", "hangs", hangs, "west.* Log.Append has not returned", goesOn},
 	} {
-		if testsize.OmitsIfShort(i, 13) {
+		if i%everyNth != 0 || testsize.OmitsIfShort(i, 13) {
 			continue
 		}
 		for _, topics := range sizes {

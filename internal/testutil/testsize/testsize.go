@@ -1,5 +1,6 @@
 // Package testsize lets a slow test have two sizes: a quick one for go test, and the full one for the long jobs.
 // The job nightly finds the tests that use this package, and runs them. A slow property has a third size, for the job soak.
+// A test that is too slow for go test, but that each change should pass, has a third size for the gate.
 package testsize
 
 import (
@@ -17,6 +18,9 @@ const Variable = "CLUSTERLINK_FULL_SIZE"
 // SoakVariable is the environment variable that the job soak sets to 1.
 const SoakVariable = "CLUSTERLINK_SOAK"
 
+// GateVariable is the environment variable that the gate sets to 1.
+const GateVariable = "CLUSTERLINK_GATE"
+
 // Full reports whether tests have their full size.
 func Full() bool { return os.Getenv(Variable) == "1" }
 
@@ -26,6 +30,14 @@ func Of[T any](quick, full T) T {
 		return full
 	}
 	return quick
+}
+
+// OfThree is [Of] with a size between the two, which the gate uses in place of the quick one.
+func OfThree[T any](quick, gate, full T) T {
+	if os.Getenv(GateVariable) == "1" {
+		return Of(gate, full)
+	}
+	return Of(quick, full)
 }
 
 // Includes reports whether case i of a list runs: every nth case does, and at full size all do.

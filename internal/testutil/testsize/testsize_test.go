@@ -81,3 +81,20 @@ func TestSoak(t *testing.T) {
 		})
 	}
 }
+
+func TestThreeSizes(t *testing.T) {
+	for name, tc := range map[string]struct{ gate, full, want string }{
+		"go test":            {"", "", "quick"},
+		"the gate":           {"1", "", "gate"},
+		"a long job":         {"1", "1", "full"},
+		"only the full size": {"", "1", "full"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv(GateVariable, tc.gate)
+			t.Setenv(Variable, tc.full)
+			if got := OfThree("quick", "gate", "full"); got != tc.want {
+				t.Errorf("the size is %s, want %s", got, tc.want)
+			}
+		})
+	}
+}
