@@ -69,7 +69,7 @@ var aclDays = []struct {
 	{"a migration, closed while the promotion waits", "n", oneWay, func(d *aclDay) {
 		d.west.on(failing("remote configs", errBackendDown))
 		d.alter(d.west, link.Promote, "orders", "payments")
-		d.wantOrders(link.MirrorPendingStopped)
+		d.west.wantStatus(link.MirrorPendingStopped, "orders")
 		d.closeEast("-*@orders -*@payments")
 		d.west.hook.Store(nil)
 		d.check()
@@ -132,7 +132,7 @@ var aclDays = []struct {
 		d.check()
 		d.east.on(failing("remote configs", errBackendDown))
 		d.alter(d.east, link.ReverseAndStart, "orders", "payments")
-		d.wantOrders(link.MirrorPendingMirror)
+		d.west.wantStatus(link.MirrorPendingMirror, "orders")
 		d.check()
 	}},
 

@@ -283,39 +283,31 @@ func (d *aclDay) alter(on *broker, verb link.Verb, topics ...string) {
 	time.Sleep(time.Minute)
 }
 
-func (d *aclDay) wantOrders(status link.MirrorStatus) { d.wantMirror("orders", status) }
-
-func (d *aclDay) wantMirror(topic string, status link.MirrorStatus) {
-	if m, err := d.west.cluster.FindMirror(d.t.Context(), topic); err != nil || m.Status != status {
-		d.t.Fatalf("%s is %s on west, want %s; %v", topic, m.Status, status, err)
-	}
-}
-
 func (d *aclDay) promotePayments() {
 	d.alter(d.west, link.Promote, "payments")
-	d.wantMirror("payments", link.MirrorStopped)
+	d.west.wantStatus(link.MirrorStopped, "payments")
 }
 
 func (d *aclDay) migrate() {
 	d.alter(d.west, link.Promote, "orders", "payments")
-	d.wantOrders(link.MirrorStopped)
+	d.west.wantStatus(link.MirrorStopped, "orders")
 }
 
 func (d *aclDay) switchOver() {
 	d.alter(d.west, link.ReverseAndStart, "orders", "payments")
-	d.wantOrders(link.MirrorStopped)
+	d.west.wantStatus(link.MirrorStopped, "orders")
 }
 
 func (d *aclDay) switchBack() {
 	d.alter(d.east, link.ReverseAndStart, "orders", "payments")
-	d.wantOrders(link.MirrorActive)
+	d.west.wantStatus(link.MirrorActive, "orders")
 	d.check()
 }
 
 func (d *aclDay) failOver(topics ...string) {
 	d.loseEast()
 	d.alter(d.west, link.Failover, topics...)
-	d.wantOrders(link.MirrorStopped)
+	d.west.wantStatus(link.MirrorStopped, "orders")
 }
 
 func (d *aclDay) failBack() {
@@ -342,7 +334,7 @@ func (d *aclDay) retirePayments() {
 	time.Sleep(10 * time.Second)
 	d.east.remove("payments")
 	time.Sleep(6 * time.Minute)
-	d.wantMirror("payments", link.MirrorFailed)
+	d.west.wantStatus(link.MirrorFailed, "payments")
 }
 
 func (d *aclDay) moveSyncToSecondLink() {
@@ -381,7 +373,7 @@ func (d *aclDay) rebuildEastWith(topic string) {
 	d.east.rebuild(topic)
 	d.eastReturns()
 	time.Sleep(10 * time.Minute)
-	d.wantMirror(topic, link.MirrorActive)
+	d.west.wantStatus(link.MirrorActive, topic)
 	d.check()
 }
 

@@ -307,6 +307,7 @@ func checkSlowWorkEnds(t *testing.T, r *rand.Rand) {
 	await("early is promoted", func() bool {
 		return west.mirror("early").Status == link.MirrorStopped && west.isSynced("early", groups, 1)
 	})
+	west.must(west.Delete(t.Context(), "early", west.edit("early", (*fakeplane.Topic).Delete))) // a STOPPED topic holds all ACLs
 	await("the ACLs are copied", func() bool { return len(tasks.ownACLs()) == acls })
 	for _, topic := range topics {
 		await(topic+" is copied", func() bool { return west.end(topic, 0) == 3 && west.isSynced(topic, groups, 1) })

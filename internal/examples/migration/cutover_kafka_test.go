@@ -426,13 +426,13 @@ func testRights(t *testing.T, u *kafkaUser, password string) {
 		"all": func(t *testing.T, user string) {
 			d := as(t, user, "billing")
 			d.mirror("orders")
-			d.promote("orders")
-			d.awaitOffsets("orders", "[0] [5]")
-			d.wantOffsets("orders", map[string]int64{"billing": 2})
-			await(t, func() bool {
+			await(t, func() bool { // no ACL arrives after the promotion
 				_, has := d.acls.Load(newest)
 				return has
 			}, func() string { return "the ACL is not copied" })
+			d.promote("orders")
+			d.awaitOffsets("orders", "[0] [5]")
+			d.wantOffsets("orders", map[string]int64{"billing": 2})
 			for _, task := range []link.TaskName{link.TaskConsumerOffsetSync, link.TaskTopicConfigsSync, link.TaskACLSync} {
 				d.awaitTask(task, "", "")
 			}
