@@ -35,7 +35,7 @@ func checkCompare(ctx context.Context, p *pair) error {
 		cases["only the last partition differs"] = divergence{partitions: 12, partition: 11, own: "x", others: []string{"y"}}
 	}
 
-	steps := p.comparesCuts()
+	var steps []step
 	for i, title := range slices.Sorted(maps.Keys(cases)) {
 		steps = append(steps, p.diverge(fmt.Sprint(i), title, cases[title]))
 	}

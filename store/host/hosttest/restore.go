@@ -21,12 +21,11 @@ func (r *recorder) CompareBelow(ctx context.Context, job *host.Job, cuts []int64
 	others.locked(func() { isSpoiled = others.stopOffsets != nil })
 	own.locked(func() { isChecked = own.checksCut })
 
-	server, compares := r.side.server.(host.CutComparer)
-	if !compares || isSpoiled && !isChecked {
+	if isSpoiled && !isChecked {
 		return make([]host.CutComparison, len(cuts)), nil
 	}
 
-	results, err := server.CompareBelow(ctx, job, cuts)
+	results, err := r.side.server.CompareBelow(ctx, job, cuts)
 	if p := slices.IndexFunc(results, func(c host.CutComparison) bool { return c.Differs }); err == nil && p >= 0 && !isSpoiled {
 		r.abort(fmt.Errorf("CompareBelow of %s finds another record at offset %d of partition %d, although the logs are equal below the cut %d",
 			r.side.id, results[p].Offset, p, cuts[min(p, len(cuts)-1)]))
@@ -35,17 +34,12 @@ func (r *recorder) CompareBelow(ctx context.Context, job *host.Job, cuts []int64
 	return results, r.inspect(err)
 }
 
-// comparesCuts returns the stories that check a [host.CutComparer], and none for another server.
-func (p *pair) comparesCuts() []step {
-	if offers[host.CutComparer](p, "host.CutComparer") != nil {
-		return nil
-	}
-
+func checkCuts(ctx context.Context, p *pair) error {
 	stories := []step{p.restoresEqualLogs(), p.holdsRestore("first", 1, 0)}
 	if offers[Partitioned](p, "Partitioned") == nil {
 		stories = append(stories, p.holdsRestore("last", 3, 2))
 	}
-	return stories
+	return together(ctx, stories...)
 }
 
 func (p *pair) restoresEqualLogs() step {
