@@ -13,13 +13,16 @@ func (r *CreateRequest) AppendJSON(dst []byte) []byte {
 
 // MarshalJSON implements [encoding/json.Marshaler] for logs and reports: it is like
 // [CreateRequest.AppendJSON], but with "[redacted]" as the value of every key that is
-// sensitive or unknown, and for secrets within a value, as in [Config.String]. So
+// sensitive or unknown, and for secrets within a name or a value, as in [Config.String]. So
 // DON'T SEND THE RESULT: package validate reports it, and package store rejects it. The error is always nil.
 func (r CreateRequest) MarshalJSON() ([]byte, error) {
-	return r.appendJSON(nil, (*Config).shown), nil
+	return r.appendJSON(nil, (*Config).concealed), nil
 }
 
-func (r *CreateRequest) appendJSON(dst []byte, show func(*Config) string) []byte {
+// configView returns the name and the value of a config as they are written.
+type configView func(*Config) (name, value string)
+
+func (r *CreateRequest) appendJSON(dst []byte, show configView) []byte {
 	return appendObject(dst, func(o *objectWriter) {
 		for i, name := range createMembers.names[:memberConfigs] {
 			o.optional(name, *r.member(i))
@@ -29,7 +32,7 @@ func (r *CreateRequest) appendJSON(dst []byte, show func(*Config) string) []byte
 }
 
 // configs writes an array of configs; nil is omitted.
-func (o *objectWriter) configs(configs []Config, show func(*Config) string) {
+func (o *objectWriter) configs(configs []Config, show configView) {
 	if configs == nil {
 		return
 	}
@@ -50,10 +53,10 @@ func (r *CreateMirrorRequest) AppendJSON(dst []byte) []byte {
 // MarshalJSON implements [encoding/json.Marshaler] for logs and reports, see
 // [CreateRequest.MarshalJSON]. The error is always nil.
 func (r CreateMirrorRequest) MarshalJSON() ([]byte, error) {
-	return r.appendJSON(nil, (*Config).shown), nil
+	return r.appendJSON(nil, (*Config).concealed), nil
 }
 
-func (r *CreateMirrorRequest) appendJSON(dst []byte, show func(*Config) string) []byte {
+func (r *CreateMirrorRequest) appendJSON(dst []byte, show configView) []byte {
 	return appendObject(dst, func(o *objectWriter) {
 		o.optional("source_topic_name", r.SourceTopicName)
 		o.optional("mirror_topic_name", r.MirrorTopicName)
@@ -65,12 +68,13 @@ func (r *CreateMirrorRequest) appendJSON(dst []byte, show func(*Config) string) 
 }
 
 // config writes the members of a config.
-func (o *objectWriter) config(c *Config, show func(*Config) string) {
-	o.text("name", c.Name)
+func (o *objectWriter) config(c *Config, show configView) {
+	name, value := show(c)
+	o.text("name", name)
 	if c.Null {
 		o.null("value")
 	} else {
-		o.text("value", show(c))
+		o.text("value", value)
 	}
 }
 
@@ -97,10 +101,10 @@ func (r *AlterConfigsRequest) AppendJSON(dst []byte) []byte {
 // MarshalJSON implements [encoding/json.Marshaler] for logs and reports, see
 // [CreateRequest.MarshalJSON]. The error is always nil.
 func (r AlterConfigsRequest) MarshalJSON() ([]byte, error) {
-	return r.appendJSON(nil, (*Config).shown), nil
+	return r.appendJSON(nil, (*Config).concealed), nil
 }
 
-func (r *AlterConfigsRequest) appendJSON(dst []byte, show func(*Config) string) []byte {
+func (r *AlterConfigsRequest) appendJSON(dst []byte, show configView) []byte {
 	return appendObject(dst, func(o *objectWriter) {
 		writeItems(o, "data", r.Changes, func(dst []byte, ch *ConfigChange) []byte {
 			return appendObject(dst, func(o *objectWriter) {

@@ -8,7 +8,7 @@ type Finding struct {
 	Code Code
 	// Pointer names the value; for a missing one it names the object that lacks it.
 	Pointer Pointer
-	// Key is the config key concerned, if there is one.
+	// Key is the config key concerned, if there is one. A decoder leaves out the part of a name that may be a secret.
 	Key string
 	// Offset is the position of the error in the document.
 	Offset Offset

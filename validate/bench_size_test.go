@@ -100,6 +100,22 @@ func BenchmarkAdversarial(b *testing.B) {
 	}
 }
 
+// A wrong list of addresses is to cost about as much as a right one, and less than 0.3 s for 1 MB.
+func BenchmarkAddressList(b *testing.B) {
+	const eachMistake = "a,cluster-1-bootstrap-server,a:b:,0.0.0.0:1,localhost:1,https://a:1,a:2181,a..b:1,SSL://a:1,a:port,"
+	for name, unit := range map[string]string{
+		"right": "a.example.com:9092,", "blanks": "a.example.com:9092 ", "colons": "h:1:", "no ports": "a,", "words as ports": "a:b,",
+		"logins": "u:p@h:1,", "placeholders": "${a}:,", "open brackets": "<a:1,", "each mistake": eachMistake,
+	} {
+		b.Run(name, func(b *testing.B) {
+			request := link.NewCreateRequest("bootstrap.servers", strings.Repeat(unit, 1_000_000/len(unit))+"h:1")
+			for b.Loop() {
+				Create(request, nil)
+			}
+		})
+	}
+}
+
 // The sizes between which cost is to grow no faster than the body.
 const (
 	growthFrom   = 1 << 15

@@ -47,15 +47,31 @@ var toolNames = map[string]string{
 }
 
 // toolHints has the hints of toolNames by name.
-var toolHints = func() map[string]string {
-	hints := map[string]string{}
-	for hint, names := range toolNames {
+var toolHints = byName(toolNames)
+
+// toolKeys has the config key for each of the toolNames that stands for one key.
+var toolKeys = byName(map[string]string{
+	"bootstrap.servers": "sourcebootstrapserver destinationbootstrapserver remotebootstrapserver bootstrapendpoint servers",
+	"security.protocol": "protocol",
+	"sasl.mechanism":    "mechanism",
+	"sasl.jaas.config": "apikey apisecret sourceapikey sourceapisecret destinationapikey destinationapisecret remoteapikey remoteapisecret " +
+		"username user password clientid clientsecret",
+	"local.sasl.jaas.config":            "localapikey localapisecret",
+	"acl.filters":                       "aclfilters aclfiltersjsonfile",
+	"consumer.offset.group.filters":     "consumergroupfilters groupfilters groups consumergroupfiltersjsonfile",
+	"auto.create.mirror.topics.filters": "topicfilters topicfiltersjsonfile topics",
+})
+
+// byName inverts a map whose values are names with blanks between them.
+func byName(lists map[string]string) map[string]string {
+	inverse := map[string]string{}
+	for value, names := range lists {
 		for name := range strings.FieldsSeq(names) {
-			hints[name] = hint
+			inverse[name] = value
 		}
 	}
-	return hints
-}()
+	return inverse
+}
 
 // These replace the separators in a name by points, or remove them.
 var (
@@ -72,9 +88,12 @@ func toolName(name string) (hint string, ok bool) {
 	if len(name) > longest || specOf[pointed.Replace(strings.ToLower(name))] != nil {
 		return "", false
 	}
-	hint, ok = toolHints[strings.ToLower(joined.Replace(name))]
+	hint, ok = toolHints[foldToolName(name)]
 	return hint, ok
 }
+
+// foldToolName returns a name as toolNames spells it.
+func foldToolName(name string) string { return strings.ToLower(joined.Replace(name)) }
 
 // longestKey is greater than the length of any key, in bytes.
 const longestKey = 128

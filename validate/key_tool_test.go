@@ -124,3 +124,35 @@ func TestUnwrapped(t *testing.T) {
 		}
 	}
 }
+
+func TestTheKeyOfAToolNameIsTheOneThatItsHintNames(t *testing.T) {
+	for name, key := range toolKeys {
+		if got := keysAmong(toolHints[name]); !slices.Equal(slices.Compact(got), []string{key}) {
+			t.Errorf("%s stands for %s, but its hint is %q", name, key, toolHints[name])
+		}
+	}
+}
+
+func TestAWrongNameHasTheKeyThatWasMeant(t *testing.T) {
+	for name, want := range map[string]string{
+		"security.protocl":               "security.protocol",
+		"spring.kafka.security.protocol": "security.protocol",
+		"#security.protocol":             "security.protocol",
+		`"security.protocol"`:            "security.protocol",
+		"security.protocol=SSL":          "security.protocol",
+		"security.protocol SSL":          "security.protocol",
+		"s\u0435curity.protocol":         "security.protocol",
+		"password":                       "sasl.jaas.config",
+		"ssl.ca.location":                "ssl.truststore.location",
+		"group.id":                       "",
+		"clusters":                       "", // its hint names bootstrap.servers
+		"retention.plan":                 "",
+	} {
+		t.Run(name, func(t *testing.T) {
+			problems := Create(link.NewCreateRequest("bootstrap.servers", "east.example.com:9092", name, "x"), nil)
+			if len(problems) != 1 || problems[0].MeantKey != want {
+				t.Errorf("the problems are %+v, want one that means %q", problems, want)
+			}
+		})
+	}
+}

@@ -36,7 +36,7 @@ func showItem(list, item string) string {
 
 // mayHoldSecret reports whether a value may contain a secret, although its key is not sensitive.
 func mayHoldSecret(value string) bool {
-	if strings.ContainsAny(value, "=@\n\r") || len(value) > 8*shownLength || userinfo.NamesSecret(value) || len(text.Base64Words(value)) > 0 {
+	if strings.ContainsAny(value, "=@\n\r") || len(value) > 8*shownLength || userinfo.MayHoldSecret(value) || len(text.Base64Words(value)) > 0 {
 		return true
 	}
 	lower := strings.ToLower(value)
@@ -62,22 +62,26 @@ func namedText(name string) string {
 	return name
 }
 
-// bareName returns a name without the text after a separator, which may be a value. It is empty if
+// bareName returns the [shownKey] of a name, shortened for a message.
+func bareName(name string) string { return text.Clip(shownKey(name), shownLength) }
+
+// shownKey returns a name without the text after a separator, which may be a value. It is empty if
 // the name may be a secret.
-func bareName(name string) string {
+func shownKey(name string) string {
+	if specOf[name] != nil {
+		return name
+	}
 	if keyMaterial(name) {
 		return ""
 	}
-	name = oneLine(name)
-	if i := strings.IndexAny(name, "=: \t"); i > 0 {
-		name = name[:i]
-	}
+
+	name, _ = userinfo.CutName(oneLine(name))
 	if link.Secretive(text.PlainLetters(name)) {
 		if _, tool := toolName(name); !tool {
 			return ""
 		}
 	}
-	return text.Clip(name, shownLength)
+	return name
 }
 
 // oneLine returns the first line of a name that is not empty, because problems are printed on one line.

@@ -61,10 +61,36 @@ func NamesSecret(value string) bool {
 	return false
 }
 
+// secretKeys are the ends of the keys whose values are secrets. No host and no topic has such a name.
+var secretKeys = []string{
+	"ssl.key.password", "ssl.keystore.password", "ssl.truststore.password", "ssl.keystore.key", "sasl.jaas.config",
+	"basic.auth.user.info", "client.secret",
+}
+
+// MayHoldSecret is [NamesSecret] for what is printed. It also finds a line that ran into the value, and whose key is
+// followed by only a colon or a blank, as properties files allow.
+func MayHoldSecret(value string) bool {
+	return NamesSecret(value) || slices.ContainsFunc(secretKeys, func(key string) bool { return hasSetting(value, key) })
+}
+
+// hasSetting reports whether a value has a key with a colon or a blank after it, other than as the name of a file.
+func hasSetting(value, key string) bool {
+	for {
+		before, after, found := strings.Cut(value, key)
+		if !found || after == "" {
+			return false
+		}
+		if strings.IndexByte(": \t", after[0]) >= 0 && !strings.HasSuffix(before, "/") {
+			return true
+		}
+		value = after
+	}
+}
+
 // Conceal returns the value of a config whose key is not sensitive as it may be printed: [Redacted] if it
-// names a secret, and otherwise as [HideAddresses] does. Everything that prints such values calls it.
+// may hold a secret, and otherwise as [HideAddresses] does. Everything that prints such values calls it.
 func Conceal(value string) string {
-	if NamesSecret(value) {
+	if MayHoldSecret(value) {
 		return Redacted
 	}
 	return HideAddresses(value)
@@ -129,7 +155,7 @@ func hideParameters(query string) string {
 // parameterName returns the name that a parameter begins with and its "=", if a value follows. The padding of
 // Base64 does not make a name of what is before it.
 func parameterName(parameter string) string {
-	rest := strings.TrimLeft(parameter, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789%"+joiners)
+	rest := strings.TrimLeft(parameter, nameLetters+"%")
 	if len(rest) == len(parameter) || len(rest) < 2 || rest[0] != '=' || rest[1] == '=' {
 		return ""
 	}

@@ -1,6 +1,6 @@
 // Package userinfo decides what is a secret inside a value, so that the rest can be printed: the
 // login of an address, as in https://user:password@proxy.example.com, its query, and the value
-// of a name such as password.
+// of a name such as password. It also finds a value that has run into the name of a config.
 //
 // Its functions are pure and safe for concurrent use.
 package userinfo
