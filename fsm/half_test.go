@@ -67,6 +67,7 @@ func TestHalfNamesTheCause(t *testing.T) {
 	}{
 		"an empty observation":  {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen = fsm.Observation{} }, "Observation.SourceTopic is not set"},
 		"no name":               {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "" }, "Topic.Name is not set"},
+		"no offsets":            {fsm.MirrorState{Status: link.MirrorPendingStopped, Verb: fsm.FailingOver}, fsm.EventDrained, func(_ topic, in input) { in.Event.Offsets = nil }, "MirrorEvent.Offsets"},
 		"another name":          {absent, fsm.EventCreate, func(t topic, _ input) { t.Name = "sales" }, "topic-renaming (not name-matches)"},
 		"no answer":             {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer = fsm.PeerView{} }, "peer-unreachable"},
 		"claimed facts":         {absent, fsm.EventCreate, func(_ topic, in input) { in.Seen.Peer.Readable, in.Event.Facts = false, fsm.SourceReadable }, "source-unreadable"},

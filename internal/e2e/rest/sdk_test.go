@@ -2,6 +2,7 @@ package rest
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -69,6 +70,31 @@ func TestSDK(t *testing.T) {
 		if len(statuses) < 2 {
 			t.Errorf("%s ended with %v only", operation, statuses)
 		}
+	}
+}
+
+// Confluent's CLI and its Terraform provider print only the message that the SDK decodes.
+func TestTheMessageThatTheSDKDecodesSaysWhatToDo(t *testing.T) {
+	for name, tc := range map[string]struct{ address, protocol, wantEnd string }{
+		"a wrong value":    {"east.example.com:9092", "SASL-SSL", "which is not one of its known values. Use SASL_SSL."},
+		"no port":          {"east.example.com", "PLAINTEXT", "which has no port. Add the port, as in broker-a.example.com:9092."},
+		"a possible cause": {"https://north.example.com:9092", "PLAINTEXT", "a web address. Use host:port of the brokers, without https:// and path."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClient(t)
+			request := kafkarest.CreateLinkRequestData{Configs: &[]kafkarest.ConfigData{
+				{Name: "bootstrap.servers", Value: *kafkarest.NewNullableString(&tc.address)},
+				{Name: "security.protocol", Value: *kafkarest.NewNullableString(&tc.protocol)},
+			}}
+			resp, err := c.api.CreateKafkaLink(c.ctx, "west").LinkName("L").CreateLinkRequestData(request).Execute()
+			c.is("CreateKafkaLink", 400, resp, err)
+
+			failure, _ := errors.AsType[kafkarest.GenericOpenAPIError](err)
+			decoded, _ := failure.Model().(kafkarest.Error)
+			if !strings.HasSuffix(decoded.GetMessage(), tc.wantEnd) {
+				t.Errorf("the SDK decodes the message %q from %s, want the end %q", decoded.GetMessage(), failure.Body(), tc.wantEnd)
+			}
+		})
 	}
 }
 
