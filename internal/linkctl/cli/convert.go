@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/contract"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/lint"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/migrate"
@@ -370,11 +371,12 @@ func (e *env) dropped(d *lint.Definition) int {
 
 // lossText describes a loss, without a name that may be a secret.
 func lossText(l *reader.Loss) string {
+	key, _ := userinfo.CutName(l.Key)
 	switch {
 	case l.Key == "":
 		return l.Detail
-	case !link.Secretive(l.Key):
-		return l.Key + ": " + l.Detail
+	case key == l.Key && !link.Secretive(key):
+		return key + ": " + l.Detail
 	}
 	return string(l.Pointer) + ": " + l.Detail
 }

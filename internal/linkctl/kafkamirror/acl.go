@@ -33,18 +33,18 @@ func (c *checker) acls(config *link.Config, value string) {
 			text = strings.TrimSpace(text)
 			field := aclFields[i]
 			if field.words != nil && text != "" && !slices.Contains(field.words, strings.ToUpper(text)) {
-				c.at(codeACL, config, text+" is not a valid "+field.name, order)
+				c.atPart(codeACL, config, text+" is not a valid "+field.name, order)
 				break
 			}
 			if _, err := regexp.Compile(text); err != nil && (i == 1 || i == 2) {
-				c.at(codeACL, config, "the "+field.name+" "+text+" is not a regular expression", "Use a regular expression, in which .* matches any text.")
+				c.atPart(codeACL, config, "the "+field.name+" "+text+" is not a regular expression", "Use a regular expression, in which .* matches any text.")
 				break
 			}
 			if i == 1 && strings.Contains(text, ",") {
-				c.at(codeNothing, config, "a comma does not separate rules, so "+text+" is read as one name, which matches nothing", "Separate the rules with ||.")
+				c.atPart(codeNothing, config, "a comma does not separate rules, so "+text+" is read as one name, which matches nothing", "Separate the rules with ||.")
 			}
 			if i == 5 && strings.Contains(text, ".*") {
-				c.at(codeNothing, config, "the principal is compared as plain text, not as a regular expression, so "+text+" matches no principal", "Remove the principal to match all.")
+				c.atPart(codeNothing, config, "the principal is compared as plain text, not as a regular expression, so "+text+" matches no principal", "Remove the principal to match all.")
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -38,8 +39,16 @@ func Graph(list []Place) ([]Flow, [][]link.Finding, bool) {
 		servers, _ := valueOf(req, "bootstrap.servers")
 		include, _ := valueOf(req, "topics.include")
 		exclude, _ := valueOf(req, "topics.exclude")
+		// Reports name a cluster by its address, and show a topic that the lists select.
+		if userinfo.MayHoldSecret(id+","+servers) || userinfo.MayHoldLogin(servers) {
+			id, servers = "", ""
+		}
+		if userinfo.MayHoldSecret(include + "," + exclude) {
+			include = ""
+		}
+
 		g.topics = append(g.topics, selects(include, exclude))
-		g.flows = append(g.flows, Flow{g.cluster(id + "," + servers), g.cluster(list[i].Cluster)})
+		g.flows = append(g.flows, Flow{g.cluster(id + "," + userinfo.HideAddresses(servers)), g.cluster(list[i].Cluster)})
 	}
 	for i := range g.flows {
 		g.flows[i] = Flow{g.root(g.flows[i].From), g.root(g.flows[i].To)}

@@ -36,10 +36,10 @@ func (f *flow) toLink() {
 // selection converts an include list and the expressions of an exclude list, and notes the differences.
 func (f *flow) selection(list, excluded setting, excludes []string) *selection {
 	s := newSelection(expressions(list.value), excludes)
-	for _, remark := range s.onInclude {
+	for _, remark := range withoutSecret(list.value, s.onInclude...) {
 		f.note(list, remark)
 	}
-	for _, remark := range s.onExclude {
+	for _, remark := range withoutSecret(excluded.value, s.onExclude...) {
 		f.note(excluded, remark)
 	}
 	return s

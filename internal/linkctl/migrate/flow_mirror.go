@@ -1,6 +1,10 @@
 package migrate
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
+)
 
 // toMirror converts the flow to the settings of a cluster mirror. The filters of both are lists of regular expressions.
 func (f *flow) toMirror() {
@@ -12,7 +16,7 @@ func (f *flow) toMirror() {
 		}
 	}
 	if prefix, policy := f.topicPrefix(); prefix != "" {
-		f.note(policy, cannotRename+", without the prefix "+prefix)
+		f.note(policy, cannotRename+", without the prefix "+userinfo.Conceal(prefix))
 	}
 
 	topics := f.includeList("topics", "topic.filter.class")

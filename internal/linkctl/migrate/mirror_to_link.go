@@ -52,11 +52,12 @@ func MirrorToLink(item *reader.Item) (reader.Item, []Note) {
 
 // listsToFilters converts the lists for topics or groups, and notes the differences.
 func (c *conversion) listsToFilters(what, includes string) []filter {
-	s := newSelection(expressions(includes), expressions(c.take(what+".exclude")))
-	for _, remark := range s.onInclude {
+	excludes := c.take(what + ".exclude")
+	s := newSelection(expressions(includes), expressions(excludes))
+	for _, remark := range withoutSecret(includes, s.onInclude...) {
 		c.note(what+".include", remark)
 	}
-	for _, remark := range s.onExclude {
+	for _, remark := range withoutSecret(excludes, s.onExclude...) {
 		c.note(what+".exclude", remark)
 	}
 	return s.filters()
@@ -77,6 +78,7 @@ func (c *conversion) aclsToLink() {
 	}
 
 	var filters []aclFilter
+	var remarks []string
 	for rule := range strings.SplitSeq(rules, ruleSeparator) {
 		if rule = strings.TrimSpace(rule); rule == "" {
 			continue
@@ -84,10 +86,13 @@ func (c *conversion) aclsToLink() {
 		f, ok := parseACLRule(rule)
 		if !ok {
 			exact = false
-			c.note("acls.include", "no filter of a link matches the same ACLs as "+rule+off)
+			remarks = append(remarks, "no filter of a link matches the same ACLs as "+rule)
 			continue
 		}
 		filters = append(filters, f)
+	}
+	for _, remark := range withoutSecret(rules, remarks...) {
+		c.note("acls.include", remark+off)
 	}
 	if filters == nil && exact {
 		return

@@ -144,11 +144,34 @@ func (t *Text) Findings(list []link.Finding) {
 
 // Config shows a config, and hides its value if that may be a secret: it may stand at several keys.
 func (t *Text) Config(name, value string, nameAt, valueAt link.Offset) {
-	t.Show(nameAt, name, "")
+	t.configName(nameAt, name)
 	if secrecyOf(name) >= plainKey {
 		t.Show(valueAt, value, name)
 	} else if from := t.begin(valueAt); from >= 0 {
 		t.set(from, max(t.end(from, value)-from, 0), secretByte)
+	}
+}
+
+// configName shows the name of a config, and hides a value that has run into it.
+func (t *Text) configName(at link.Offset, name string) {
+	key, rest := userinfo.CutName(name)
+	if len(rest) <= 1 || chars.Wholly(name) {
+		t.Show(at, name, "")
+		return
+	}
+
+	t.Show(at, key, "")
+	from := t.begin(at)
+	if from < 0 || t.end(from, key) < 0 {
+		return
+	}
+	from = t.end(from, key)
+	end := t.end(from, rest)
+	if end < 0 { // it has an escape such as \n
+		end = from + wordEnd(t.data[from:], "\"\n")
+	}
+	if end > from {
+		t.set(from+1, end-from-1, secretByte) // the separator stays
 	}
 }
 
@@ -305,8 +328,12 @@ func isHarmless(key, text string) bool {
 	if isReference(text) || settingsFile.MatchString(text) && HarmlessName(text) {
 		return true
 	}
+	if userinfo.MayHoldSecret(text) || userinfo.IsAddressList(key) && userinfo.MayHoldLogin(text) {
+		return false
+	}
+
 	kind, text := secrecyOf(key), Filled(text)
-	if kind < plainKey || len(text) > MaxShown || userinfo.NamesSecret(text) {
+	if kind < plainKey || len(text) > MaxShown {
 		return false
 	}
 	if _, isConfig := link.LookupKey(key); isConfig && userinfo.HideAddresses(text) != text { // the queries of the API are no secret
