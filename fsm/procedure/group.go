@@ -34,6 +34,8 @@ func StepTogether(
 		switch {
 		case s.isDone:
 			s.report(s.confirmGoal(ctx))
+		case s.isGivenUp && s.hasExpired():
+			s.inspectExpiredGiveUp(ctx)
 		case s.expires():
 			group{s}.run(ctx)
 		case isOneGivenUp:
@@ -47,13 +49,21 @@ func StepTogether(
 
 	done = true
 	for _, s := range steps {
-		if !s.isDone || s.procedure.hasSeen { // an old value that is done stays as it is
+		if !s.keepsStoredValue() {
 			s.report(s.saveChanges(ctx))
 		}
 		waits = append(waits, s.waits()...)
 		done = done && s.isDone
 	}
 	return done && len(waits) == 0, waits
+}
+
+// keepsStoredValue reports whether the step has only looked, because its value may be an old one.
+func (s *step) keepsStoredValue() bool {
+	if s.isDone {
+		return !s.procedure.hasSeen
+	}
+	return s.isGivenUp && s.hasExpired()
 }
 
 // group has the steps of procedures that move together. A single procedure is a group of one.

@@ -30,7 +30,7 @@ func (m member) Save(_ context.Context, value []byte) error {
 
 func newGroup(t *testing.T) *group {
 	g := &group{rig: newRig(t, 1), from: east, stored: map[string][]byte{}}
-	g.w.Link("pay", east, west)
+	g.w.Link("pay", east, west, offsetSync...)
 	g.createTopic(east, "p0")
 	g.w.Mirror(west, "pay", "p0")
 	g.pass(period)

@@ -191,7 +191,8 @@ func TestAcceptAsIsFindsASecondMirrorTopic(t *testing.T) {
 	r.begin(specOf(procedure.Failover, east))
 	r.run(3)
 	r.wantWaits("not-restored t0!")
-	r.wantText("delete us.t0, and call Revise")
+	r.wantText("this concerns us.t0")
+	r.wantText("delete only a copy to which production has never written") // us.t0 looks the same after a migration
 	r.must(r.p.AcceptAsIs("t0"))
 	r.finish()
 }

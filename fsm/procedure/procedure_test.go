@@ -143,7 +143,7 @@ func TestAMigrationNeedsNoHalfOnFrom(t *testing.T) {
 }
 
 func TestASwitchOverStopsNothingWhileItsOffsetsAreUnsafe(t *testing.T) {
-	r := newRig(t, 1, offsetSync...)
+	r := newRig(t, 1)
 	r.w.SetLinkConfig(west, "dr", "consumer.offset.group.filters", groupFilters("other"))
 	r.begin(specOf(procedure.SwitchOver, east))
 	r.wantWait("offsets", false)
@@ -160,7 +160,7 @@ func TestAProcedureWithoutAListedTopicAdoptsNoOther(t *testing.T) {
 }
 
 func TestAStuckTopicHoldsUpNoOther(t *testing.T) {
-	r := newRig(t, 30, offsetSync...)
+	r := newRig(t, 30)
 	r.w.CommitOffsets(east, "forgotten", "t20", 0, 0)
 	r.w.SetGroupActive(east, "forgotten", true)
 	r.begin(specOf(procedure.SwitchOver, east))
@@ -174,7 +174,7 @@ func TestAStuckTopicHoldsUpNoOther(t *testing.T) {
 }
 
 func TestTopicsThatAreNotAskedCountAsStalledIfAllOthersAre(t *testing.T) {
-	r := newRig(t, 13, offsetSync...)
+	r := newRig(t, 13)
 	for i := 1; i < 13; i++ {
 		r.w.SetGroupActive(east, fmt.Sprint("app-t", i), true)
 	}
@@ -250,7 +250,7 @@ func TestAFailbackInTheWrongDirectionDoesNothing(t *testing.T) {
 }
 
 func TestAFailbackKeepsTheOffsets(t *testing.T) {
-	r := newRig(t, 1)
+	r := newRigWithoutSync(t, 1)
 	sync := func(cluster, filters string) {
 		r.w.SetLinkConfig(cluster, "dr", "consumer.offset.group.filters", filters)
 		r.w.SetLinkConfig(cluster, "dr", "consumer.offset.sync.enable", "true")
@@ -333,7 +333,7 @@ func TestTopicsThatAreNotAskedAreNotStalledIfOneThatIsAskedAdvances(t *testing.T
 }
 
 func TestAStalledTopicShowsInTheFirstStepAfterLoad(t *testing.T) {
-	r := newRig(t, 1, offsetSync...)
+	r := newRig(t, 1)
 	r.w.SetGroupActive(east, "app-t0", true)
 	r.begin(specOf(procedure.SwitchOver, east))
 	r.run(8)
@@ -349,7 +349,7 @@ func TestNoApplicationStartsWhileATopicIsOnItsWay(t *testing.T) {
 
 // Its consumers hold it up.
 func TestAReversalThatSomebodyElseHasBegunGetsItsStop(t *testing.T) {
-	r := newRig(t, 1, offsetSync...)
+	r := newRig(t, 1)
 	r.w.SetGroupActive(east, "app-t0", true)
 	r.w.Alter(west, "dr", "t0", link.ReverseAndStart)
 	r.pass(period)

@@ -40,6 +40,15 @@ var changedQuestions = map[string]string{
 	"af48c7ce/migration-failed-over.json 6 after an hour": "map[]",
 	"af48c7ce/migration-failed-over.json 7 at once":       "map[]",
 	"af48c7ce/migration-failed-over.json 7 after an hour": "map[]",
+	// The link syncs no offsets, and Stop has not been called.
+	"af48c7ce/migration.json 0 at once":       "map[offsets:true]",
+	"af48c7ce/migration.json 0 after an hour": "map[offsets:true]",
+	"af48c7ce/migration.json 1 at once":       "map[offsets:true]",
+	"af48c7ce/migration.json 1 after an hour": "map[offsets:true]",
+	"af48c7ce/migration.json 2 at once":       "map[offsets:true]",
+	"af48c7ce/migration.json 2 after an hour": "map[offsets:true]",
+	// An outdated procedure that is given up looks for a failover by hand.
+	"a4c380ae/switch-over-taken-back.json 2 after an hour": "map[both-writable a:true outdated:true]",
 }
 
 // With an operator who agrees to everything, each value reaches the end that the release reached, after the same questions.
@@ -158,6 +167,11 @@ func (r *rig) agreeToEverything() (isDone bool, asked map[string]bool) {
 			case procedure.CodeOutdated, procedure.CodeBothWritable:
 				asked[question] = true
 				revises = true
+			case procedure.CodeOffsets:
+				if len(r.waits) == 1 { // Revise forgets consents, so it comes after a restore
+					asked[question] = true
+					spec.IgnoreOffsets, revises = true, true
+				}
 			case procedure.CodeMissing:
 				asked[question] = true
 				spec.Topics = slices.DeleteFunc(spec.Topics, func(name string) bool { return name == w.Topic })

@@ -116,7 +116,7 @@ func (m *move) connect(s *copying, delay time.Duration) {
 }
 
 func (m *move) decide(kind procedure.Kind) {
-	m.spec = procedure.Spec{Kind: kind, Link: "dr", From: m.from.id, To: m.to.id, AllTopics: true}
+	m.spec = procedure.Spec{Kind: kind, Link: "dr", From: m.from.id, To: m.to.id, AllTopics: true, IgnoreOffsets: true} // there are no consumers
 	m.p, m.saved = nil, nil
 }
 

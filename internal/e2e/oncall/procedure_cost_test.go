@@ -63,7 +63,8 @@ func (m *meter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func metered(t *testing.T) (*place, *meter) {
 	w := clustertest.NewT(t, east, west)
 	w.Record(0)
-	w.Link("dr", east, west)
+	w.Link("dr", east, west, "consumer.offset.sync.enable", "true", "consumer.offset.group.filters",
+		`{"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE","topicTypes":["LOCAL_MIRROR"]}]}`)
 	for i := range *costTopics {
 		name := fmt.Sprintf("orders-of-the-long-day-%07d", i)
 		w.CreateTopic(east, name, 1)

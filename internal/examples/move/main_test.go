@@ -27,11 +27,16 @@ func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
 	return reply.Result(), nil
 }
 
+var offsetSync = []string{
+	"consumer.offset.sync.enable", "true",
+	"consumer.offset.group.filters", `{"groupFilters":[{"name":"*","patternType":"LITERAL","filterType":"INCLUDE","topicTypes":["LOCAL_MIRROR"]}]}`,
+}
+
 // newSite returns a site whose west mirrors orders. Its applications note their calls in a file.
 func newSite(t *testing.T) (*site, *clustertest.T) {
 	w := clustertest.NewT(t, "east", "west")
 	w.SetPace(clustertest.Pace{Clock: time.Now})
-	w.Link("dr", "east", "west")
+	w.Link("dr", "east", "west", offsetSync...)
 	w.CreateTopic("east", "orders", 1)
 	w.Mirror("west", "dr", "orders")
 
@@ -208,5 +213,44 @@ func TestTheValueOfAnotherProcedureIsNotGivenUp(t *testing.T) {
 			t.Errorf("got %v, want an error that names the stored procedure", err)
 		}
 		s.wantLastCall(t, "stop east orders")
+	})
+}
+
+func TestIgnoreOffsetsTakesEffectOnAStoredProcedure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, w := newSite(t)
+		w.SetLinkConfig("west", "dr", "consumer.offset.sync.enable", "false")
+		time.Sleep(time.Minute)
+		if err := s.runFor(t, time.Minute, procedure.Migration, "east", "west", decisions{}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("without an offset sync, the migration returns %v", err)
+		}
+		s.wantLastCall(t, "")
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		spec := procedure.Spec{Kind: procedure.Migration, Link: "dr", From: "east", To: "west", AllTopics: true, IgnoreOffsets: true}
+		if err := s.run(ctx, spec, decisions{}); err != nil {
+			t.Fatal(err)
+		}
+		s.wantLastCall(t, "start west orders")
+	})
+}
+
+func TestIgnoreOffsetsDoesNotConfirmAnOutdatedFailover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newSite(t)
+		spec := procedure.Spec{Kind: procedure.Failover, Link: "dr", From: "east", To: "west", AllTopics: true}
+		if _, err := s.open(t.Context(), spec, decisions{}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Hour)
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		spec.IgnoreOffsets = true
+		if err := s.run(ctx, spec, decisions{}); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the outdated failover returns %v", err)
+		}
+		s.wantLastCall(t, "")
 	})
 }

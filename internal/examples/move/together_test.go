@@ -52,7 +52,7 @@ func (s *site) moveTogether(ctx context.Context, specs []procedure.Spec, dir str
 func TestTwoLinksMoveTogetherAcrossRestarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, w := newSite(t)
-		w.Link("pay", "east", "west")
+		w.Link("pay", "east", "west", offsetSync...)
 		w.CreateTopic("east", "refunds", 1)
 		w.Mirror("west", "pay", "refunds")
 		specs := []procedure.Spec{
