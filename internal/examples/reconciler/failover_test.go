@@ -117,7 +117,7 @@ func TestAFailoverWithToAwayFor20Minutes(t *testing.T) {
 			s.away = "west"
 			runsOn := s.runsOn["orders"]
 			s.run(1)
-			s.want(runsOn, "west", "(no-answer)")
+			s.want(runsOn, "can't reach west", "(no-answer)")
 
 			s.runFor(20 * time.Minute)
 			s.away = "east"
@@ -134,7 +134,7 @@ func TestAFailoverWithFromAndToNotSwapped(t *testing.T) {
 		away  string
 		want  string
 	}{
-		{name: "To does not answer", away: "west", want: "(no-answer)"},
+		{name: "To does not answer", away: "west", want: "swap From and To"},
 		{name: "To answers, soon after the switch-over", want: "swap from and to"},
 		{name: "To answers, long after the switch-over", since: time.Hour, want: "swap from and to"},
 	}

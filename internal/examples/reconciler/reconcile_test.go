@@ -117,6 +117,33 @@ func TestOnlyTheNamedTopicsMove(t *testing.T) {
 	}
 }
 
+func TestIgnoreOffsets(t *testing.T) {
+	for name, isStored := range map[string]bool{"in a new procedure": false, "in a stored procedure": true} {
+		t.Run(name, func(t *testing.T) {
+			s := newSiteWith(t, nil, "orders")
+			order := move("switch-over", "east", "west")
+			if isStored {
+				s.do(order)
+				s.want("east", "(offsets)")
+			}
+
+			order.IgnoreOffsets = true
+			s.do(order)
+			s.want("west")
+		})
+	}
+}
+
+func TestAnEditNeedsANewTicket(t *testing.T) {
+	s := newSiteWith(t, nil, "orders")
+	s.do(move("switch-over", "east", "west"))
+	edited := s.stored.Order
+	edited.IgnoreOffsets = true
+	s.write(edited)
+	s.run(12)
+	s.want("east", "(offsets)", "set its ticket to "+s.stored.Status.Ticket)
+}
+
 // strand fails over to west, while each topic has records that only east has. Then the link works again.
 func (s *site) strand(records int) {
 	s.t.Helper()
@@ -175,6 +202,18 @@ func TestAConsentThatWasNotSavedKeepsItsTicket(t *testing.T) {
 		t.Error("Reconcile returns no error after a write has failed")
 	}
 	s.run(12)
+	s.want("east")
+}
+
+func TestAPassFromBeforeAGiveUpStopsNothing(t *testing.T) {
+	s := newSite(t)
+	s.stall(move("switch-over", "east", "west"))
+	old := s.stored
+	s.do(Order{Do: GiveUp})
+
+	if err := Reconcile(t.Context(), s, old, s.world.Now()); !errors.Is(err, errConflict) {
+		t.Errorf("Reconcile returns %v, want the conflict", err)
+	}
 	s.want("east")
 }
 

@@ -25,7 +25,7 @@ func TestAnOrderWithoutTheTicketShowsItsForecast(t *testing.T) {
 		WaitCount: 1,
 		Waits: []Wait{{
 			Topic: "orders", Code: procedure.CodeLosesRecords, Loss: 15,
-			Text: "the restore deletes 15 records on east, and 0 are accepted",
+			Text: "the restore deletes 15 records on east, and 0 are accepted; call AcceptLoss only if production writes to west",
 		}},
 	}
 	if diff := cmp.Diff(want, s.stored.Status.Forecast); diff != "" {

@@ -83,7 +83,7 @@ func (s *pass) beginOrRevise(ctx context.Context, p *procedure.Procedure, now ti
 
 	begun, err := procedure.Begin(ctx, s, spec, now)
 	if err == nil && isFailover && !hasMirrorTopicToMove(begun) {
-		text := fmt.Sprintf("the topics are writable on %s already; if the applications are to leave %[1]s, "+
+		text := fmt.Sprintf("the topics are writable on %s already; if %[1]s is the cluster that has failed, "+
 			"swap from and to, and order again", spec.To)
 		s.Status.Warning = strings.TrimSuffix(text+"; "+s.Status.Warning, "; ")
 	}
