@@ -1,0 +1,62 @@
+package provision
+
+import (
+	"slices"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/validate"
+)
+
+// decideRemove deletes an INBOUND half first. A cluster checks only its own mirror topics, and those of an INBOUND half need
+// the other one. In this order, a mirror topic that appears after the reading keeps what it needs.
+func (p *pass) decideRemove() {
+	isAllAbsent := !slices.ContainsFunc(p.halves, func(h *half) bool { return h.presence != absent })
+	if isAllAbsent {
+		return
+	}
+	if p.invalid != nil {
+		p.reportInvalidNames()
+		return
+	}
+
+	for _, h := range p.halves {
+		if h.presence == foreign { // the other half may look like the declared one, and still be a part of that link
+			warning := validate.Problem{Code: CodeOtherLink, Severity: validate.SeverityWarning, Message: h.whyForeign, Hint: "It stays."}
+			p.Warnings[h.Cluster] = validate.Problems{warning}
+			return
+		}
+	}
+
+	for _, h := range p.halves {
+		for i := range h.mirrors {
+			if m := &h.mirrors[i]; h.presence == present && isLive(m) {
+				p.awaitStop(h, m)
+			}
+		}
+	}
+	if len(p.Waits) > 0 {
+		return
+	}
+
+	if i := slices.IndexFunc(p.halves, func(h *half) bool { return h.presence == present }); i >= 0 {
+		p.delete(p.halves[i])
+	}
+}
+
+// awaitStop adds the wait for a mirror topic that holds up a removal.
+func (p *pass) awaitStop(h *half, m *link.MirrorData) {
+	switch source, status := sourceOf(m), m.MirrorStatus; {
+	case status == link.MirrorPendingStopped:
+		p.reportMirror(h, m)
+	case isPending(m):
+		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is %s; let that end first", status)
+	case status == link.MirrorFailed: // its source may be deleted, so this can be the only copy
+		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is FAILED; fail it over, which keeps its records")
+	case status == link.MirrorActive:
+		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is ACTIVE; stop its producers on %s, and promote it", h.remote())
+	default:
+		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is %s; once it is ACTIVE, stop its producers on %s, and promote it. "+
+			"Fail it over only if that cluster is gone for good", status, h.remote())
+	}
+}
