@@ -84,13 +84,15 @@ func (p *pass) repairPair(state pairState) {
 	case lastIsOutdated:
 		p.delete(last)
 	case replacementLosesMirrors:
-		p.lasting(last, "", CodeBrokenPair, "%s lacks a half with this one's id; stop this loop, and load a backup there. Or stop the "+
-			"mirror topics of both and delete this half, but then no topic can be restored, and each must be copied from the start", first.Cluster)
+		p.lasting(last, "", CodeBrokenPair, "%s lacks a half with this one's id; stop this loop, and load a backup on %[1]s. Or stop the "+
+			"mirror topics of both and delete the half on %s, but then no topic can be restored, and each must be copied from the start",
+			first.Cluster, last.Cluster)
 	case replacementLosesChanges:
 		p.lasting(last, "", CodeBrokenPair, "%s lacks a half with this one's id, and a replacement of this half would end its pause or "+
 			"reset an undeclared config, perhaps one with an unknown name; declare those, or reset them", first.Cluster)
 	case mayBeOnePair:
-		p.lasting(last, "", CodeBrokenPair, "the half on %s has another id; if it does not get connected, delete this half", first.Cluster)
+		p.lasting(last, "", CodeBrokenPair, "the half on %s has another id; only if that half does not get connected, delete the half on %s",
+			first.Cluster, last.Cluster)
 	}
 }
 

@@ -22,8 +22,10 @@ func (p *pass) decideRemove() {
 
 	for _, h := range p.halves {
 		if h.presence == foreign { // the other half may look like the declared one, and still be a part of that link
-			warning := validate.Problem{Code: CodeOtherLink, Severity: validate.SeverityWarning, Message: h.whyForeign, Hint: "It stays."}
-			p.Warnings[h.Cluster] = validate.Problems{warning}
+			p.warn(h, validate.Problem{
+				Code: CodeOtherLink, Severity: validate.SeverityWarning, Message: h.whyForeign + ", so nothing is deleted",
+				Hint: "If the link is yours, declare it as it was created, and remove it again.",
+			})
 			return
 		}
 	}
@@ -57,6 +59,6 @@ func (p *pass) awaitStop(h *half, m *link.MirrorData) {
 		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is ACTIVE; stop its producers on %s, and promote it", h.remote())
 	default:
 		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is %s; once it is ACTIVE, stop its producers on %s, and promote it. "+
-			"Fail it over only if that cluster is gone for good", status, h.remote())
+			"Fail it over only if %[2]s is gone for good", status, h.remote())
 	}
 }
