@@ -163,6 +163,17 @@ func TestLateErrorsAndPages(t *testing.T) {
 	}
 }
 
+func TestQuirks(t *testing.T) {
+	_, api, stop := start(t, "-quirk", "platform", "-quirk", "respelt-address")
+	defer stop()
+	_, text := get(t, "GET", api+"/clusters/lkc-west/links/demo/configs", "")
+	for _, want := range []string{`"local.listener.name","value":"INTERNAL"`, "PLAINTEXT://"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the list of configs lacks %s: %s", want, text)
+		}
+	}
+}
+
 func TestGreeting(t *testing.T) {
 	greeting, api, stop := start(t, "-clusters", "a=kafka-a:9092,b", "-empty", "-login", "a=u:p", "-token", "T")
 	defer stop()
@@ -212,7 +223,7 @@ func TestWrongFlags(t *testing.T) {
 	for args, says := range map[string]string{
 		"-edition clod": "edition", "-login x": "want USER:PASSWORD", "extra": `unexpected argument "extra"`,
 		"-clusters a,a": `"a"`, "-state /nowhere/x/y -clusters ": "cluster", "-listen nowhere": "set another address",
-		"-every -1s": "want 0 or more", "-page-size -1": "want 0 or more", "-listen 127.0.0.1:0 -edition cloud:basic": "-edition cloud:basic", "-token=": "empty", "-listen 127.0.0.1:0 -login zz=u:p": `"zz"`, "-listen 127.0.0.1:0 -state /nowhere/x": "/nowhere/x",
+		"-quirk clod": "want cloud, platform or one of", "-every -1s": "want 0 or more", "-page-size -1": "want 0 or more", "-listen 127.0.0.1:0 -edition cloud:basic": "-edition cloud:basic", "-token=": "empty", "-listen 127.0.0.1:0 -login zz=u:p": `"zz"`, "-listen 127.0.0.1:0 -state /nowhere/x": "/nowhere/x",
 	} {
 		if err := run(t.Context(), strings.Split(args, " "), io.Discard); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("linksim %s: %v, want an error with %q", args, err, says)
