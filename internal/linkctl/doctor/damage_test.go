@@ -56,6 +56,20 @@ func TestEachReasonIsReportedOnce(t *testing.T) {
 	}
 }
 
+// After a promotion, production writes to the topic that has missed records.
+func TestNoHintAdvisesDeletingAStoppedTopicWithALoss(t *testing.T) {
+	for _, message := range []string{lost, "Accepted: the offsets 10 to 14 are missing."} {
+		findings := doctor.Examine(listed(t, withReason("orders", "STOPPED", message)))
+		if len(findings) != 1 || findings[0].Cure != "Tell the owners of its consumers." {
+			t.Errorf("%s: got %+v, want one finding without advice to delete the topic", message, findings)
+		}
+		findings = doctor.Examine(listed(t, reasonsOf(message)))
+		if len(findings) != 1 || !strings.Contains(findings[0].Cure, "unless it is STOPPED") {
+			t.Errorf("%s without a status: got %+v, want one finding whose hint excepts a STOPPED topic", message, findings)
+		}
+	}
+}
+
 func TestNoPlanWaitsUnderALoss(t *testing.T) {
 	users := row("users", "ACTIVE")
 	for name, c := range map[string]struct {

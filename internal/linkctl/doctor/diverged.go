@@ -14,12 +14,14 @@ const (
 	mirrorAnew    = "delete it, and create it again as a mirror topic."
 
 	// cureTwoWriters is also in shell/confluent/accepted.sh.
-	cureTwoWriters = compareTopics + "Then restore that one after a dry run. If the dry run is rejected, mirror it anew: " + mirrorAnew
+	cureTwoWriters = compareTopics + "Then restore the topic that you do not keep, after a dry run. If the dry run is rejected, mirror it anew: " + mirrorAnew
 	// cureNoRestore is for two topics of which neither can be restored.
-	cureNoRestore = compareTopics + "Then mirror that one anew: " + mirrorAnew
+	cureNoRestore = compareTopics + "Then mirror the topic that you do not keep anew: " + mirrorAnew
 
 	warnOnlyCopy = "Save the records of a topic before you delete it: it may have the only copy."
-	cureFailed   = "It does not continue by itself: a failover makes it writable, but loses the records that were not copied. " +
+	// warnStopped is for advice about all mirror topics of a half, whose list also has those that were reversed or promoted.
+	warnStopped = "A topic that is STOPPED already may be the one that production writes to: find that out before you delete it."
+	cureFailed  = "It does not continue by itself: a failover makes it writable, but loses the records that were not copied. " +
 		"To mirror the source topic again, delete the topic and create the mirror topic again. " + warnOnlyCopy
 )
 

@@ -12,7 +12,7 @@ import (
 // cureInbound is the hint for an INBOUND half that is UNAVAILABLE. It has no address and no login that could be wrong.
 const cureInbound = "Check the half on the other cluster, because this half is INBOUND: the other half must exist, have the same " +
 	"cluster_link_id, and be able to connect. If it is missing, create it. If it has another id, delete it and create it " +
-	"again; if that half has mirror topics, promote them there first, and then mirror them again from the start."
+	"again; if that half has mirror topics, promote them there first, and then mirror them again from the start. " + warnStopped
 
 // warnOfLateInbound adds a warning if a plan creates an INBOUND half after the other half. An INBOUND half can't ask for
 // the link's id, so it must come first.
@@ -27,7 +27,7 @@ func (p *planner) warnOfLateInbound(item *reader.Item) {
 }
 
 const cureLateInbound = "Delete the OUTBOUND half, and create it again after the INBOUND one. If it has mirror topics, promote them first. " +
-	"Every topic of the link is then copied from the start."
+	"Every topic of the link is then copied from the start. " + warnStopped
 
 // inboundLinks returns whether the listed configs of each link show an INBOUND half. Lists without a link's name can
 // belong to different links, so they all must show that.

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/clusterlink-go/clusterlink/link"
@@ -12,7 +11,10 @@ import (
 // has missed; the latter is a loss.
 
 const cureLoss = "A failover makes the topic writable as it is. A server that is built on clusterlink can also accept the loss, which allows a promotion. " +
-	"To mirror without the loss, delete the mirror topic and create it again."
+	cureMirrorWithoutLoss
+
+// cureMirrorWithoutLoss has its condition, because some listings of reasons lack the status.
+const cureMirrorWithoutLoss = "To mirror without the loss, delete the mirror topic and create it again, unless it is STOPPED. " + warnOnlyCopy
 
 func isLoss(e link.LinkTaskError) bool { return link.LossOf(e.ErrorMessage) != "" }
 
@@ -86,11 +88,14 @@ func (x *examiner) loss(linkName, topic string, status link.MirrorStatus, e link
 		x.add(codeMirrorLoss, validate.SeverityError, linkName, topic, subject+" can't be promoted or reversed"+x.because(e.ErrorMessage), cureLoss)
 		return
 	}
-	cure := cmp.Or(curesOfLosses[kind], "Tell the owners of its consumers.")
+	cure := curesOfLosses[kind]
+	if cure == "" || status == link.MirrorStopped { // a STOPPED topic is writable, so production may be on it
+		cure = "Tell the owners of its consumers."
+	}
 	x.add(codeMirrorReason, validate.SeverityWarning, linkName, topic, subject+" has missed records"+x.because(e.ErrorMessage), cure)
 }
 
 var curesOfLosses = map[link.LossKind]string{
 	link.LossPassed:   "Tell the owners of its consumers. If this repeats, raise the retention of the source topic.",
-	link.LossAccepted: "It can be promoted, but not reversed. To mirror without the loss, delete the mirror topic and create it again.",
+	link.LossAccepted: "It can be promoted, but not reversed. " + cureMirrorWithoutLoss,
 }

@@ -12,7 +12,8 @@ accepted() { # sets the topics aside that $answer rejects, which the exit code o
       ;;
     *'the logs have diverged'* | *'did not stop later'* | *'restore was withdrawn'*)
       hint='Compare both topics, and decide which to keep. Save the records that only the other one has.'
-      hint="$hint Then restore that one after a dry run. If the dry run is rejected, mirror it anew: delete it, and create it again as a mirror topic."
+      hint="$hint Then restore the topic that you do not keep, after a dry run."
+      hint="$hint If the dry run is rejected, mirror it anew: delete it, and create it again as a mirror topic."
       ;;
     esac
     set_aside "$name" "rejected: $name: $why" "$hint" || return
