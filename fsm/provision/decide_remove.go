@@ -3,7 +3,7 @@ package provision
 import (
 	"slices"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/fsm/procedure"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -52,13 +52,13 @@ func (p *pass) awaitStop(h *half, m *link.MirrorData) {
 	case status == link.MirrorPendingStopped:
 		p.reportMirror(h, m)
 	case isPending(m):
-		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is %s; let that end first", status)
+		p.lasting(h, source, procedure.CodeLiveMirrors, "the mirror topic is %s; let that end first", status)
 	case status == link.MirrorFailed: // its source may be deleted, so this can be the only copy
-		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is FAILED; fail it over, which keeps its records")
+		p.lasting(h, source, procedure.CodeLiveMirrors, "the mirror topic is FAILED; fail it over, which keeps its records")
 	case status == link.MirrorActive:
-		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is ACTIVE; stop its producers on %s, and promote it", h.remote())
+		p.lasting(h, source, procedure.CodeLiveMirrors, "the mirror topic is ACTIVE; stop its producers on %s, and promote it", h.remote())
 	default:
-		p.lasting(h, source, codes.LiveMirrors, "the mirror topic is %s; once it is ACTIVE, stop its producers on %s, and promote it. "+
+		p.lasting(h, source, procedure.CodeLiveMirrors, "the mirror topic is %s; once it is ACTIVE, stop its producers on %s, and promote it. "+
 			"Fail it over only if %[2]s is gone for good", status, h.remote())
 	}
 }
