@@ -17,7 +17,10 @@ import (
 var kinds = []procedure.Kind{procedure.SwitchOver, procedure.Migration, procedure.Failover, procedure.Restore, procedure.Failback}
 
 func TestTheReconcilerKeepsTheKitsLaws(t *testing.T) {
-	testsize.Checks(t, 5)
+	if testing.Short() {
+		t.Skip("-short draws too few scenarios for each kind to reach its end")
+	}
+	testsize.Checks(t, 8)
 	testsize.Soak(t, 500)
 	t.Run("all topics", func(t *testing.T) { storetest.CheckClient(t, new(client).open, kinds...) })
 	t.Run("named topics", func(t *testing.T) {
