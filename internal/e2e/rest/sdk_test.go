@@ -76,13 +76,14 @@ func TestSDK(t *testing.T) {
 // Confluent's CLI and its Terraform provider print only the message that the SDK decodes.
 func TestTheMessageThatTheSDKDecodesSaysWhatToDo(t *testing.T) {
 	for name, tc := range map[string]struct{ address, protocol, wantEnd string }{
-		"a wrong value":    {"east.example.com:9092", "SASL-SSL", "which is not one of its known values. Use SASL_SSL."},
+		"a wrong value":    {"east.example.com:9092", "SASL-SSL", "Use SASL_SSL; the valid values are PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL."},
 		"no port":          {"east.example.com", "PLAINTEXT", "which has no port. Add the port, as in broker-a.example.com:9092."},
-		"a possible cause": {"https://north.example.com:9092", "PLAINTEXT", "a web address. Use host:port of the brokers, without https:// and path."},
+		"a possible cause": {"https://east.example.com:9092", "PLAINTEXT", "a web address. Use host:port of the brokers, without https:// and path."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClient(t)
-			request := kafkarest.CreateLinkRequestData{Configs: &[]kafkarest.ConfigData{
+			c.control("cut?from=west&to=east")
+			request := kafkarest.CreateLinkRequestData{SourceClusterId: new("east"), Configs: &[]kafkarest.ConfigData{
 				{Name: "bootstrap.servers", Value: *kafkarest.NewNullableString(&tc.address)},
 				{Name: "security.protocol", Value: *kafkarest.NewNullableString(&tc.protocol)},
 			}}
