@@ -195,6 +195,16 @@ func TestASwallowedSecretIsInNoReport(t *testing.T) {
 	})
 }
 
+func TestAnExcerptShowsNoPartOfASwallowedPasswordAsAHost(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "mirror.properties")
+	if err := os.WriteFile(file, []byte("topics.include=\\\nssl.key.password: a@plumjazz[\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, stdout, _ := call("check", file); strings.Contains(stdout, "plumjazz") || !strings.Contains(stdout, "topics.include") {
+		t.Errorf("the report is\n%s", stdout)
+	}
+}
+
 func TestASecretOnALineOfItsOwnIsInNoNote(t *testing.T) {
 	for from, head := range map[string]string{
 		"mirror":      "bootstrap.servers=east.example.com:9092\n",

@@ -104,7 +104,8 @@ func (t *Text) set(at, n int, v visibility) {
 func (t *Text) value(key string, at int, text string) {
 	start, end, hasLogin := userinfo.Find(text)
 	switch {
-	case hasLogin && text[start] == '/': // a path without a host
+	case hasLogin && text[start] == '/', // a path without a host
+		hasLogin && userinfo.MayHoldSecret(text): // the @ may be within a password
 		t.set(at, len(text), hiddenByte)
 	case hasLogin && secrecyOf(key) >= plainKey && !hasSecretQuery(key, text):
 		t.value(key, at, text[:start])
