@@ -260,7 +260,7 @@ func TestAFailbackKeepsTheOffsets(t *testing.T) {
 	r.outage(east)
 	r.begin(specOf(procedure.Failback, west))
 	r.wantWait("offsets", false)
-	r.wantText(`on east too, with "topicTypes":["LOCAL_MIRROR"]`)
+	r.wantText(allGroups + " on the half on east;")
 
 	withExclude := strings.Replace(allGroups, `]}]`, `]},{"name":"app-","patternType":"PREFIXED","filterType":"EXCLUDE"}]`, 1)
 	for _, tooFew := range []string{strings.Replace(allGroups, "*", "other", 1), strings.Replace(allGroups, "LOCAL_", "REMOTE_", 1), withExclude} {
