@@ -191,3 +191,72 @@ func TestAFailoverOfFewerTopicsNamesWhatItLeavesStopped(t *testing.T) {
 	s.do(Order{Do: "failover", From: "east", To: "west", Topics: []string{"orders"}})
 	s.want("west")
 }
+
+// switchedOver returns a site that has moved orders to west. If it mirrors "both ways", west also mirrors logs from east.
+func switchedOver(t *testing.T, mirrors string) *site {
+	s := newSite(t)
+	s.do(move("switch-over", "east", "west"))
+	if mirrors == "both ways" {
+		s.world.CreateTopic("east", "logs", 1)
+		s.world.Mirror("west", "dr", "logs")
+	}
+	return s
+}
+
+func TestARetriedOrderDoesNotUndoAFailoverByHand(t *testing.T) {
+	for name, c := range map[string]struct {
+		mirrors string
+		outage  time.Duration
+	}{
+		"a short outage":                  {"one way", 5 * time.Minute},
+		"a long outage":                   {"one way", time.Hour},
+		"a topic that west still mirrors": {"both ways", 5 * time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := switchedOver(t, c.mirrors)
+			s.kill("west")
+			s.order(move("failover", "east", "west"))
+			s.run(1)
+			s.world.Alter("east", "dr", "orders", "failover")
+			s.runsOn["orders"] = "east"
+			s.world.Advance(c.outage)
+
+			s.world.Restart("west")
+			s.away = ""
+			s.run(3)
+			s.want("east", "check where production runs", "set the ticket to "+s.stored.Status.Ticket)
+			if s.stored.Status.Checkpoint != nil {
+				t.Error("the refused order has stored a procedure")
+			}
+		})
+	}
+}
+
+func TestAnOldCopyDoesNotBlockARetriedFailoverOfOtherTopics(t *testing.T) {
+	s := newSiteWith(t, offsetSync, "orders", "payments")
+	s.world.Alter("west", "dr", "payments", "failover")
+	s.kill("east")
+	s.away = "west"
+	s.order(move("failover", "east", "west"))
+	s.runFor(20 * time.Minute)
+	s.away = "east"
+	s.run(2)
+	s.want("west", "(not-restored)")
+}
+
+func TestTheForecastAndTheWarningSayToSwapFromAndTo(t *testing.T) {
+	for _, mirrors := range []string{"one way", "both ways"} {
+		t.Run(mirrors, func(t *testing.T) {
+			s := switchedOver(t, mirrors)
+			s.write(move("failover", "east", "west"))
+			s.run(1)
+			if got := s.stored.Status.Forecast.Warning; !strings.Contains(got, "swap from and to") {
+				t.Errorf("the forecast warns %q, want the hint to swap", got)
+			}
+
+			s.order(s.stored.Order)
+			s.run(1)
+			s.want("west", "swap from and to")
+		})
+	}
+}

@@ -127,5 +127,6 @@ func (s *pass) forecast(ctx context.Context, now time.Time) {
 		spec := s.Order.spec(s.Link)
 		topics, waits := procedure.Forecast(ctx, s.Send, spec, now)
 		s.Status.Forecast = newReport(spec, topics, waits)
+		s.Status.Forecast.Warning = warningOfDirection(spec, topics)
 	}
 }

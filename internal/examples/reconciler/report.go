@@ -19,6 +19,8 @@ type Report struct {
 	To   string         `json:"to,omitempty"`
 	// GivenUp is set if the procedure does not lead to its goal.
 	GivenUp bool `json:"givenUp,omitempty"`
+	// Warning is set only in a forecast, and says what to check before the order gets its ticket.
+	Warning string `json:"warning,omitempty"`
 
 	// Phases counts all topics. A topic that is skipped does not move.
 	Phases map[procedure.Phase]int `json:"phases,omitempty"`

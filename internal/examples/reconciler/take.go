@@ -81,20 +81,72 @@ func (s *pass) beginOrRevise(ctx context.Context, p *procedure.Procedure, now ti
 		s.Status.Warning = textDropped
 	}
 
+	if isFailover && s.stored.Retrying {
+		if err := s.checkDelayedFailover(ctx, spec, now); err != nil {
+			return nil, err
+		}
+	}
 	begun, err := procedure.Begin(ctx, s, spec, now)
-	if err == nil && isFailover && !hasMirrorTopicToMove(begun) {
-		text := fmt.Sprintf("the topics are writable on %s already; if %[1]s is the cluster that has failed, "+
-			"swap from and to, and order again", spec.To)
+	if err != nil {
+		return nil, err
+	}
+	if text := warningOfDirection(spec, begun.Topics()); text != "" {
 		s.Status.Warning = strings.TrimSuffix(text+"; "+s.Status.Warning, "; ")
 	}
-	return begun, err
+	return begun, nil
 }
 
-// hasMirrorTopicToMove is false for a failover whose From and To were not swapped after a switch-over.
-func hasMirrorTopicToMove(p *procedure.Procedure) bool {
-	return slices.ContainsFunc(p.Topics(), func(t procedure.Topic) bool {
-		return t.Phase != procedure.PhaseSkipped && t.StatusOnTo != "" && t.StatusOnTo != link.MirrorStopped
-	})
+// checkDelayedFailover returns an error if a failover that has waited for a cluster needs a new decision. If From and To
+// were not swapped after a switch-over, To was the cluster that had failed, and production may have left it since. The
+// check comes before Begin, because Begin stores the decision.
+func (s *pass) checkDelayedFailover(ctx context.Context, spec procedure.Spec, now time.Time) error {
+	topics, waits := procedure.Forecast(ctx, s.Send, spec, now)
+	writable := writableOnTo(topics)
+	if len(topics) > 0 && len(writable) == 0 {
+		return nil
+	}
+
+	asksAnyway := map[string]bool{}
+	for _, w := range waits {
+		if w.Topic == "" && w.EndsByItself {
+			return w
+		}
+		asksAnyway[w.Topic] = asksAnyway[w.Topic] || w.Code == procedure.CodeNotRestored
+	}
+
+	if len(writable) == 0 { // Begin reports why there is no topic
+		return nil
+	}
+	startsUnasked := slices.ContainsFunc(writable, func(name string) bool { return !asksAnyway[name] })
+	if startsUnasked || !slices.ContainsFunc(topics, isMirrorTopicToMove) {
+		return fmt.Errorf("the order has waited for a cluster, and topics such as %s are writable on %s already, so they may "+
+			"lack what production has written to %s meanwhile; check where production runs", writable[0], spec.To, spec.From)
+	}
+	return nil
+}
+
+func isMirrorTopicToMove(t procedure.Topic) bool {
+	return t.Phase != procedure.PhaseSkipped && t.StatusOnTo != "" && t.StatusOnTo != link.MirrorStopped
+}
+
+// writableOnTo returns the names of the selected topics that are STOPPED on To.
+func writableOnTo(topics []procedure.Topic) (names []string) {
+	for _, t := range topics {
+		if t.Phase != procedure.PhaseSkipped && t.StatusOnTo == link.MirrorStopped {
+			names = append(names, t.NameOnFrom)
+		}
+	}
+	return names
+}
+
+// warningOfDirection returns "" unless a new failover looks as if From and To were not swapped after a switch-over.
+func warningOfDirection(spec procedure.Spec, topics []procedure.Topic) string {
+	writable := writableOnTo(topics)
+	if spec.Kind != procedure.Failover || len(writable) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("topics such as %s are writable on %s already; if %[2]s is the cluster that has failed, "+
+		"swap from and to, and order again", writable[0], spec.To)
 }
 
 // warningOfRevision returns what a revision leaves undone although it succeeds, or "".
