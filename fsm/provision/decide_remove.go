@@ -11,8 +11,8 @@ import (
 // decideRemove deletes an INBOUND half first. A cluster checks only its own mirror topics, and those of an INBOUND half need
 // the other one. In this order, a mirror topic that appears after the reading keeps what it needs.
 func (p *pass) decideRemove() {
-	isAllAbsent := !slices.ContainsFunc(p.halves, func(h *half) bool { return h.presence != absent })
-	if isAllAbsent {
+	mayExist := func(h *half) bool { return h.presence != absent || p.notes.awaited[h.Cluster] }
+	if !slices.ContainsFunc(p.halves, mayExist) {
 		return
 	}
 	if p.invalid != nil {
@@ -31,6 +31,9 @@ func (p *pass) decideRemove() {
 	}
 
 	for _, h := range p.halves {
+		if h.presence == absent && p.notes.awaited[h.Cluster] {
+			p.awaitHalf(h)
+		}
 		for i := range h.mirrors {
 			if m := &h.mirrors[i]; h.presence == present && isLive(m) {
 				p.awaitStop(h, m)
@@ -44,6 +47,14 @@ func (p *pass) decideRemove() {
 	if i := slices.IndexFunc(p.halves, func(h *half) bool { return h.presence == present }); i >= 0 {
 		p.delete(p.halves[i])
 	}
+}
+
+// awaitHalf adds the wait for a half that this Provisioner has created, and has never read. A DELETE would decide nothing,
+// because a late cluster answers that with 404 too, and it could hit another link. The wait may need an operator, because a
+// half that somebody has deleted meanwhile is never shown.
+func (p *pass) awaitHalf(h *half) {
+	p.lasting(h, "", procedure.CodeRejected, "the cluster has accepted the creation of the half, but has not shown it yet, so it can't be "+
+		"deleted; if that lasts, and somebody else has deleted the half, restart this process")
 }
 
 // awaitStop adds the wait for a mirror topic that holds up a removal.
