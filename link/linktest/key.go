@@ -31,9 +31,18 @@ var freeKeys = slices.DeleteFunc(link.Keys(), func(key link.Key) bool {
 		key.Category == link.CategoryInternal
 })
 
+// freeKeyByName has each of freeKeys.
+var freeKeyByName = func() map[string]*link.Key {
+	byName := map[string]*link.Key{}
+	for i := range freeKeys {
+		byName[freeKeys[i].Name] = &freeKeys[i]
+	}
+	return byName
+}()
+
 // addFreeKeys sets some of the keys that fit the half, its connections and its edition.
 func (c *configs) addFreeKeys() {
-	var fitting []*link.Key
+	fitting := make([]*link.Key, 0, len(freeKeys))
 	for i := range freeKeys {
 		if key := &freeKeys[i]; c.fits(key) && c.canMeetNeeds(key.Name) {
 			fitting = append(fitting, key)
@@ -53,14 +62,16 @@ func (c *configs) addFreeKeys() {
 }
 
 func (c *configs) fits(key *link.Key) bool {
-	return c.fitsHalf(key) && c.fitsConnection(key.Name) && c.offered(key.Name)
+	return c.fitsHalf(key) && c.fitsConnection(key.Name) && c.offersKey(key)
 }
 
 // canMeetNeeds reports whether the half has each config that a rule demands beside a key, or may get it as a free key.
 func (c *configs) canMeetNeeds(name string) bool {
 	for _, need := range keyneeds.Of(name) {
-		i := slices.IndexFunc(freeKeys, func(key link.Key) bool { return key.Name == need.Key })
-		if need.IsChecked() && !c.meets(&need) && (i < 0 || !c.fits(&freeKeys[i])) {
+		if !need.IsChecked() || c.meets(&need) {
+			continue
+		}
+		if key, isFree := freeKeyByName[need.Key]; !isFree || !c.fits(key) {
 			return false
 		}
 	}
@@ -144,11 +155,14 @@ func (c *configs) addLabel() {
 }
 
 func (c *configs) fitsHalf(key *link.Key) bool {
-	// A paused half can't be paired, and the others get a remark.
-	unusual := key.Category == link.CategoryClientUnlisted || key.Category == link.CategoryOAuthKafka4 ||
+	return slices.Contains(key.Modes, c.mode) && slices.Contains(key.Connections, c.conn) && (c.alone || !isUnusual(key))
+}
+
+// isUnusual reports whether a key has no place in a pair: a paused half can't be paired, and the others get a remark.
+func isUnusual(key *link.Key) bool {
+	return key.Category == link.CategoryClientUnlisted || key.Category == link.CategoryOAuthKafka4 ||
 		key.Name == "cluster.link.paused" || key.Name == "local.listener" || key.Name == "local.bootstrap.servers" ||
 		strings.HasSuffix(key.Name, "ssl.endpoint.identification.algorithm")
-	return slices.Contains(key.Modes, c.mode) && slices.Contains(key.Connections, c.conn) && (c.alone || !unusual)
 }
 
 // fitsConnection reports whether the connection that a key is about uses it.
@@ -177,7 +191,11 @@ func (c *configs) fitsConnection(name string) bool {
 // offered reports whether the edition accepts a key without doubt.
 func (c *configs) offered(name string) bool {
 	key, _ := link.LookupKey(name)
-	switch e := c.edition; {
+	return c.offersKey(key)
+}
+
+func (c *configs) offersKey(key *link.Key) bool {
+	switch e, name := &c.edition, key.Name; {
 	case e.Product == link.Cloud:
 		return slices.Contains(key.Products, link.Cloud) && !key.ReadOnlyCloud && !strings.HasSuffix(name, "store.location")
 	case name == "cluster.link.prefix", name == "consumer.group.prefix.enable":
