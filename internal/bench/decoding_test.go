@@ -2,11 +2,9 @@ package bench
 
 import (
 	"bytes"
-	"encoding/json"
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
 	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +12,6 @@ import (
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
-	"github.com/getkin/kin-openapi/openapi3"
 )
 
 // seedDir holds the five example bodies, seen from this directory.
@@ -83,60 +80,6 @@ func cleanBodies(tb testing.TB) []body {
 	return clean
 }
 
-// strict is what encoding/json can be told to hold a body to.
-type strict struct {
-	SourceClusterID      *string `json:"source_cluster_id"`
-	DestinationClusterID *string `json:"destination_cluster_id"`
-	RemoteClusterID      *string `json:"remote_cluster_id"`
-	ClusterLinkID        *string `json:"cluster_link_id"`
-	Configs              []struct {
-		Name  string  `json:"name"`
-		Value *string `json:"value"`
-	} `json:"configs"`
-}
-
-// decodeStrict decodes a body with encoding/json: no unknown fields, nothing
-// after the value.
-func decodeStrict(data []byte) error {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	var s strict
-	if err := d.Decode(&s); err != nil {
-		return err
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("bench: something follows the value")
-	}
-	return nil
-}
-
-// decodeV2 is decodeStrict with encoding/json/v2.
-func decodeV2(data []byte) error {
-	return jsonv2.Unmarshal(data, new(strict), jsonv2.RejectUnknownMembers(true))
-}
-
-// shape is that of a body for kin-openapi.
-func shape() *openapi3.Schema {
-	text := func() *openapi3.Schema { return openapi3.NewStringSchema() }
-	config := openapi3.NewObjectSchema().WithProperty("name", text()).WithProperty("value", text().WithNullable())
-	config.Required = []string{"name", "value"}
-	configs := openapi3.NewArraySchema()
-	configs.Items = openapi3.NewSchemaRef("", config)
-	return openapi3.NewObjectSchema().
-		WithProperty("source_cluster_id", text()).WithProperty("destination_cluster_id", text()).
-		WithProperty("remote_cluster_id", text()).WithProperty("cluster_link_id", text()).
-		WithProperty("configs", configs)
-}
-
-// checkShape decodes a body and holds it to the schema.
-func checkShape(s *openapi3.Schema, data []byte) error {
-	var v any
-	if err := json.Unmarshal(data, &v); err != nil {
-		return err
-	}
-	return s.VisitJSON(v)
-}
-
 // BenchmarkBody takes one of the example bodies an iteration, in turn.
 func BenchmarkBody(b *testing.B) { benchmarkBodies(b, bodies(b)) }
 
@@ -181,10 +124,9 @@ func benchmarkBodies(b *testing.B, bodies []body) {
 		_, err := decode(data)
 		return err
 	})
-	each("encoding-json-strict", decodeStrict)
-	each("json-v2", decodeV2)
-	schema := shape()
-	each("kin-openapi-shape", func(data []byte) error { return checkShape(schema, data) })
+	for _, r := range slices.Concat(shapeRivals(), plainDecoders) {
+		each(r.name, r.check)
+	}
 }
 
 var errMalformed = errors.New("bench: a body is malformed")
@@ -207,29 +149,40 @@ func halves(tb testing.TB) (one, other *validate.Definition) {
 
 // TestBodies: everyone takes the five bodies and those of the corpus for right in form.
 func TestBodies(t *testing.T) {
-	schema := shape()
+	rivals := slices.Concat(shapeRivals(), plainDecoders)
 	for _, b := range slices.Concat(bodies(t), realBodies(t)) {
 		if findings := link.DecodeCreateRequest(b.data).Findings(); len(findings) > 0 {
 			t.Errorf("%s: %v", b.name, findings)
 		}
-		if err := decodeStrict(b.data); err != nil {
-			t.Errorf("%s: encoding/json: %v", b.name, err)
-		}
-		if err := decodeV2(b.data); err != nil {
-			t.Errorf("%s: encoding/json/v2: %v", b.name, err)
-		}
-		if err := checkShape(schema, b.data); err != nil {
-			t.Errorf("%s: kin-openapi: %v", b.name, err)
+		for _, r := range rivals {
+			if err := r.check(b.data); err != nil {
+				t.Errorf("%s: %s: %v", b.name, r.name, err)
+			}
 		}
 	}
-	bad := []byte(`{"configs":[{"value":"v"}]}`)
-	if checkShape(schema, bad) == nil {
-		t.Errorf("kin-openapi accepts %s", bad)
-	}
-	for _, bad := range []string{`{"colour":1}`, `{}{}`} {
-		if decodeStrict([]byte(bad)) == nil || decodeV2([]byte(bad)) == nil {
-			t.Errorf("encoding/json or its v2 accepts %s", bad)
-		}
+}
+
+// The times can be compared only if the rivals check what the decoder checks.
+func TestRivalsRejectAWrongShape(t *testing.T) {
+	for name, c := range map[string]struct {
+		body   string
+		rivals []rival
+	}{
+		"a missing name":   {`{"configs":[{"value":"v"}]}`, shapeRivals()},
+		"a wrong type":     {`{"configs":[{"name":"n","value":[]}]}`, slices.Concat(shapeRivals(), plainDecoders)},
+		"an unknown field": {`{"colour":1}`, slices.Concat(shapeRivals(), plainDecoders)},
+		"two documents":    {`{}{}`, slices.Concat(shapeRivals(), plainDecoders)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if len(link.DecodeCreateRequest([]byte(c.body)).Findings()) == 0 {
+				t.Errorf("the decoder accepts %s", c.body)
+			}
+			for _, r := range c.rivals {
+				if r.check([]byte(c.body)) == nil {
+					t.Errorf("%s accepts %s", r.name, c.body)
+				}
+			}
+		})
 	}
 }
 
