@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/kafkaname"
 )
 
 // groupFilters is a value of consumer.offset.group.filters.
@@ -137,8 +139,8 @@ func (f groupFilter) matchesAll() bool { return f.Name == "*" && !f.isPrefixed()
 // namesNoGroup reports whether the name is blank, or is meant as a pattern although a server compares it letter by letter.
 // Package validate reports the same patterns as filter-name-is-pattern.
 func (f groupFilter) namesNoGroup() bool {
-	looksLikePattern := strings.ContainsAny(f.Name, `*?|^\`) || strings.Contains(f.Name, ".+")
-	return strings.TrimSpace(f.Name) == "" || looksLikePattern && !f.matchesAll()
+	isPattern := kafkaname.IsGroupPattern(f.Name) && !f.matchesAll()
+	return strings.TrimSpace(f.Name) == "" || isPattern
 }
 
 func (f groupFilter) isPrefixed() bool { return strings.EqualFold(f.PatternType, "PREFIXED") }

@@ -1,4 +1,4 @@
-// Package kafkaname has Kafka's rules for the names of topics.
+// Package kafkaname has Kafka's rules for the names of topics and consumer groups.
 package kafkaname
 
 import "strings"
@@ -27,3 +27,9 @@ func IsInternal(name string) bool {
 // CollisionKey returns the name of a topic with an underscore for each dot. Kafka can't have two topics with the same
 // key, such as orders.eu and orders_eu, because their metrics would have the same names.
 func CollisionKey(topic string) string { return strings.ReplaceAll(topic, ".", "_") }
+
+// IsGroupPattern reports whether a name is probably meant as a pattern for consumer groups. A group may be called
+// anything, so only characters count that a real name is unlikely to have.
+func IsGroupPattern(name string) bool {
+	return strings.ContainsAny(name, `*?|^\`) || strings.Contains(name, ".+")
+}
