@@ -317,3 +317,19 @@ func TestShownPrefix(t *testing.T) {
 		t.Errorf("link.prefix of L is %s, of M %s", l, m)
 	}
 }
+
+func TestAChangeThatLosesTheAddressOrShowsASecretIsRejected(t *testing.T) {
+	w := newWorld(t, nil)
+	w.link(w.a, "L", fromB())
+	before := w.revision("L")
+	for _, change := range []string{
+		`{"name":"bootstrap.servers","value":" "}`,
+		`{"name":"bootstrap.servers","operation":"DELETE"}`,
+		`{"name":"ssl.key.password: winter","value":""}`,
+	} {
+		reply := w.do(w.a, "PUT links/L/configs:alter", `{"data":[`+change+`]}`)
+		if reply.Status != 400 || reply.Problems.Valid() || w.revision("L") != before {
+			t.Errorf("%s has the status %d and the problems %v, want 400, an error and an unchanged link", change, reply.Status, reply.Problems)
+		}
+	}
+}

@@ -61,7 +61,7 @@ func TestAlter(t *testing.T) {
 
 		{name: "cross rule broken elsewhere", current: saslCurrent(), changes: []link.ConfigChange{link.DeleteConfig("sasl.jaas.config")}, want: []brief{{ruleNoJAAS.Code, "/data/0/name", "sasl.jaas.config"}}},
 		{name: "cross rule broken by several", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("acl.sync.ms", "6000"), link.SetConfig("sasl.mechanism", "SCRAM-SHA-512")}, want: []brief{{ruleWrongModule.Code, "/data", "sasl.jaas.config"}}},
-		{name: "nobody to dial", current: saslCurrent(), changes: []link.ConfigChange{link.DeleteConfig("bootstrap.servers")}, want: []brief{{ruleNoBootstrapYet.Code, "/data/0/name", "bootstrap.servers"}}},
+		{name: "nobody to dial", current: saslCurrent(), changes: []link.ConfigChange{link.DeleteConfig("bootstrap.servers")}, want: []brief{{ruleNoBootstrap.Code, "/data/0/name", "bootstrap.servers"}}},
 		{name: "sync without filter", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("acl.sync.enable", "true")}, want: []brief{{noFilter, "/data/0/value", "acl.sync.enable"}}},
 		{name: "sync with filter", current: saslCurrent(), changes: []link.ConfigChange{link.SetConfig("acl.sync.enable", "true"), link.SetConfig("acl.filters", filters)}},
 		{name: "hidden values count as set", current: &Current{Configs: []link.Config{link.NewConfig("bootstrap.servers", brokerA), link.NewConfig("sasl.mechanism", "PLAIN"), {Name: "sasl.jaas.config", Null: true}}}, changes: []link.ConfigChange{link.SetConfig("security.protocol", "SASL_SSL")}},
@@ -100,7 +100,7 @@ func TestUpdateAndReset(t *testing.T) {
 		{"bad value", Update(saslCurrent(), link.SetConfig("acl.sync.ms", "soon"), nil), brief{ruleNotNumber.Code, "/value", "acl.sync.ms"}, ""},
 		{"null", Update(saslCurrent(), link.DeleteConfig("acl.sync.ms"), nil), brief{ruleUpdateNoValue.Code, "", "acl.sync.ms"}, ""},
 		{"immutable", Update(saslCurrent(), link.SetConfig("link.mode", "SOURCE"), nil), brief{ruleImmutable.Code, "", "link.mode"}, "config_name"},
-		{"reset of what is needed", Reset(saslCurrent(), "bootstrap.servers", nil), brief{ruleNoBootstrapYet.Code, "", "bootstrap.servers"}, "config_name"},
+		{"reset of what is needed", Reset(saslCurrent(), "bootstrap.servers", nil), brief{ruleNoBootstrap.Code, "", "bootstrap.servers"}, "config_name"},
 		{"reset of the unknown", Reset(saslCurrent(), "acl.sync.enabel", nil), brief{ruleUnknownKey.Code, "", "acl.sync.enabel"}, "config_name"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -211,5 +211,36 @@ func TestAlterIdentity(t *testing.T) {
 		if got := codesOf(problems); got != string(ruleChangeIdentity.Code) {
 			t.Errorf("%s: %s", name, got)
 		}
+	}
+}
+
+func TestAChangeKeepsTheAddressOfAnOutboundHalf(t *testing.T) {
+	const key, address = "bootstrap.servers", "east.example.com:9092"
+	type changes = []link.ConfigChange
+	for name, c := range map[string]struct {
+		stored  []string
+		changes changes
+		isError bool
+	}{
+		"empty":                   {[]string{key, address}, changes{link.SetConfig(key, "")}, true},
+		"blank":                   {[]string{key, address}, changes{link.SetConfig(key, " ")}, true},
+		"deleted":                 {[]string{key, address}, changes{link.DeleteConfig(key)}, true},
+		"beside a misspelt key":   {[]string{key, address}, changes{link.DeleteConfig(key), link.SetConfig("bootstrap.server", address)}, true},
+		"beside the same mode":    {[]string{key, address}, changes{link.DeleteConfig(key), link.SetConfig("connection.mode", "OUTBOUND")}, true},
+		"deleted, then set":       {[]string{key, address}, changes{link.DeleteConfig(key), link.SetConfig(key, "b.example.com:9092")}, false},
+		"a placeholder":           {[]string{key, address}, changes{link.SetConfig(key, "$BOOT")}, false},
+		"an INBOUND half":         {[]string{key, address, "connection.mode", "INBOUND"}, changes{link.DeleteConfig(key)}, false},
+		"no address before":       {nil, changes{link.SetConfig(key, ""), link.SetConfig("acl.sync.ms", "6000")}, false},
+		"an empty address before": {[]string{key, ""}, changes{link.DeleteConfig(key)}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			current := &Current{Configs: link.NewCreateRequest(c.stored...).Configs}
+			for _, opts := range []*Options{nil, asTemplate, {Literal: true}} {
+				problems := Alter(current, link.NewAlterConfigsRequest(c.changes...), opts)
+				if isError := len(withCode(problems, "bootstrap-missing")) == 1; isError != c.isError || problems.Valid() == c.isError {
+					t.Errorf("with %+v, the problems are %v, want the error bootstrap-missing: %t", opts, problems, c.isError)
+				}
+			}
+		})
 	}
 }

@@ -62,3 +62,24 @@ func TestAReferenceHidesNoOtherAddress(t *testing.T) {
 		t.Errorf("the problems are %v, want one that shows the address without a port", problems)
 	}
 }
+
+func TestTheHintNamesWhatIsWrongWithThePort(t *testing.T) {
+	for address, want := range map[string]string{
+		"[2001:db8::1]":             "Add the port, as in [2001:db8::1]:9092.",
+		"SSL://[2001:db8::1]":       "Add the port, as in [2001:db8::1]:9092.",
+		"[2001:db8::1]:99999":       "Use a colon and a port from 1 to 65535 after the brackets, as in [2001:db8::1]:9092.",
+		"SASL_SSL://a.example.com":  "Add the port, as in broker-a.example.com:9092.",
+		"SASL_SSL://a.example.com:": "Add the port after the colon.",
+		"https://a.example.com":     "Use host:port of the brokers, without https:// and path.",
+		"a: 9092":                   "Remove the whitespace beside the colon.",
+		"a :9092":                   "Remove the whitespace beside the colon.",
+		"a:9092 b:9092":             "Use commas between the addresses, and nothing else.",
+	} {
+		t.Run(address, func(t *testing.T) {
+			problems := validate.Create(link.NewCreateRequest("bootstrap.servers", address), nil)
+			if len(problems) != 1 || problems[0].Hint != want {
+				t.Errorf("the problems are %#v, want one with the hint %q", problems, want)
+			}
+		})
+	}
+}

@@ -24,5 +24,5 @@ func Example_change() {
 	// Output:
 	// error immutable-key /data/0/name
 	// warning immutable-prefix /data/0/name
-	// warning bootstrap-missing-unvalidated /data/0/name
+	// error bootstrap-missing /data/0/name
 }
