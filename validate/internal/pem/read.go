@@ -3,7 +3,6 @@ package pem
 import (
 	"encoding/asn1"
 	"encoding/base64"
-	"regexp"
 	"strings"
 )
 
@@ -31,33 +30,19 @@ const (
 	PrivateKey  = "PRIVATE KEY"
 )
 
-// blocks finds the blocks of each kind as Kafka's DefaultSslEngineFactory does: any number of
-// hyphens, any words before the kind, lines with a colon, base64, and whitespace after each
-// marker.
-var blocks = map[string]*regexp.Regexp{Certificate: blockPattern(Certificate), PrivateKey: blockPattern(PrivateKey)}
-
-func blockPattern(kind string) *regexp.Regexp {
-	const space = `[ \t\n\v\f\r]`
-	kind = strings.ReplaceAll(kind, " ", space+"+")
-	marker := func(word string) string {
-		return "-+" + word + space + `*[^\n\r\x{85}\x{2028}\x{2029}]*` + kind + "[^-]*-+" + space + "+"
-	}
-	return regexp.MustCompile(marker("BEGIN") + `(?:` + space + `*[^\r\n]*:[^\r\n]*[\r\n]+)*([a-zA-Z0-9/+= \t\n\v\f\r]*)` + marker("END"))
-}
-
 // shortest is the length of a short certificate, in bytes. Anything shorter is an example in place
 // of a certificate or key.
 const shortest = 128
 
 // Read reads the blocks of a kind as Kafka does, and returns their data and the first fault.
 func Read(v, kind string) ([][]byte, Fault) {
-	found := blocks[kind].FindAllStringSubmatch(v+"\n", -1)
+	found := findBlocks(v+"\n", kind)
 	if found == nil {
 		return nil, NoBlock
 	}
 	var all [][]byte
 	for _, block := range found {
-		text := strings.Join(strings.Fields(block[1]), "")
+		text := strings.Join(strings.Fields(block.data), "")
 		encoding := base64.StdEncoding
 		if !strings.HasSuffix(text, "=") {
 			encoding = base64.RawStdEncoding
@@ -69,7 +54,7 @@ func Read(v, kind string) ([][]byte, Fault) {
 			return nil, Empty
 		case err != nil:
 			return nil, Damaged
-		case strings.Contains(block[0], "CERTIFICATE REQUEST") && len(der) < shortest:
+		case strings.Contains(block.whole, "CERTIFICATE REQUEST") && len(der) < shortest:
 			return nil, Request
 		case len(der) < shortest:
 			continue
