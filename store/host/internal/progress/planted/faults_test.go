@@ -49,7 +49,7 @@ var faults = []fault{
 	{"an outage is shown as a rejected login", []edit{{inHost, "duty.reasonOf", `
 		if failures >= scheduler.FailuresBeforeReason && errors.Is(err, store.ErrPeerUnreachable) { return link.TaskAuthenticationError }`}}},
 	{"a stranger is blamed on the source", []edit{{inHost, "duty.confirmBlame", "return blame"}}},
-	{"one stopped topic holds the ACLs back", []edit{{inTasks, "aclRound.doesAnyTopicCopy", "return r.doAllTopicsCopy(ctx, a)"}}},
+	{"topics that have their source hold the ACLs back", []edit{{inTasks, "aclRound.doMostHaveSources", "return false, nil"}}},
 	{"a reason outlasts its cause", []edit{{inHost, "duty.showObstacle", "return nil"}}},
 
 	// The end.
