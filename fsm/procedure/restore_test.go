@@ -336,3 +336,20 @@ func TestEachBatchHasANewCountBeforeItsStop(t *testing.T) {
 		t.Errorf("the effects are %q", r.effects)
 	}
 }
+
+func TestARevisedRestoreHasADeletedTopicOnce(t *testing.T) {
+	r := newRig(t, 2)
+	r.do(procedure.SwitchOver, east)
+	r.do(procedure.SwitchOver, west) // so east lists the topics too
+	r.isQuiet = true
+	r.pass(period)
+	r.do(procedure.Failover, east)
+	r.begin(specOf(procedure.Restore, west))
+
+	r.w.DeleteTopic(east, "t0")
+	r.revise(procedure.Restore)
+	r.restart()
+	if topics := r.p.Topics(); len(topics) != 2 {
+		t.Errorf("the procedure has the topics %+v, want t0 and t1", topics)
+	}
+}
