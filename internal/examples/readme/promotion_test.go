@@ -24,7 +24,7 @@ func Example_promotion() {
 	fire(fsm.MirrorEvent{Name: fsm.EventPromote}, fsm.Observation{})
 
 	drained := fsm.MirrorEvent{Name: fsm.EventDrained, Offsets: []int64{100}} // the log end offset of each partition
-	fire(drained, fsm.Observation{CaughtUp: true, Synced: true}) // a consumer group still runs on west
+	fire(drained, fsm.Observation{CaughtUp: true, Synced: true})              // a consumer group still runs on west
 	fire(drained, fsm.Observation{CaughtUp: true, Synced: true, GroupsIdle: true})
 	// Output:
 	// ACTIVE <nil>
