@@ -12,7 +12,7 @@ import (
 )
 
 // lastRelease is the commit whose documented programs must keep working, and whose processes must work beside today's.
-const lastRelease = "a4c380ae"
+const lastRelease = "7bb8dc0a"
 
 const (
 	// upgradePatch has the steps of the changelog, as a patch to the examples of the last release.
@@ -22,7 +22,7 @@ const (
 )
 
 // testedExamples are the examples of the last release whose tests run. The user pages take their Go blocks from them.
-var testedExamples = []string{"readme", "server", "controlplane"}
+var testedExamples = []string{"readme", "server", "controlplane", "reconciler"}
 
 // releasedSteps returns the steps that hold the promise to programs.
 func (g *gate) releasedSteps() []step {
