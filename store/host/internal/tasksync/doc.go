@@ -4,7 +4,8 @@
 //
 // The host tells an [Engine] which links and topics this process has. The engine then does a round of each task once in
 // its period. The process that has a link creates its mirror topics and copies its ACLs. Configs and offsets are copied
-// by the process that has the topic, because those writes must end before producers may write.
+// by the process that has the topic, because those writes must end before producers may write. The syncs of one topic can
+// overlap, and a [ticket] orders them.
 //
 // The duties of a topic meet the engine at a [Duty]:
 //
