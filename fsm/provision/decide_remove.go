@@ -53,7 +53,7 @@ func (p *pass) decideRemove() {
 // because a late cluster answers that with 404 too, and it could hit another link. The wait may need an operator, because a
 // half that somebody has deleted meanwhile is never shown.
 func (p *pass) awaitHalf(h *half) {
-	p.lasting(h, "", procedure.CodeRejected, "the cluster has accepted the creation of the half, but has not shown it yet, so it can't be "+
+	p.lasting(h, "", CodeNotShown, "the cluster has accepted the creation of the half, but has not shown it yet, so it can't be "+
 		"deleted; if that lasts, and somebody else has deleted the half, restart this process")
 }
 
