@@ -12,7 +12,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
-// The pictures of the manuals show only the main paths, so they are not generated, but tested against the tables.
+// The pictures of topics show only the main paths, so they are not generated, but tested against the tables.
 
 const lifecyclePage = "internal/docs/LIFECYCLE.md"
 
@@ -65,7 +65,7 @@ func TestPictureOfALife(t *testing.T) {
 	roles := map[link.MirrorStatus]string{fsm.Regular: "writable", link.MirrorStopped: "writable", link.MirrorActive: "read-only"}
 
 	texts, stepsTo := map[string]string{}, map[string]string{"mirrored": "do R create; settle"}
-	for _, line := range pictureAfter(t, "README.md", "# clusterlink") {
+	for _, line := range pictureAfter(t, "README.md", "## The life of a topic") {
 		if m := box.FindStringSubmatch(line); m != nil {
 			texts[m[1]] = m[2]
 			continue

@@ -3,9 +3,11 @@ package docgen
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/internal/check/tree"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -46,4 +48,34 @@ const packageList = "- [`link`](link/CONFIG.md) has the API's request and respon
 // countedPackages is the README's list of the packages, with the sizes of their tables.
 func countedPackages(*testing.T, *tree.Tree) string {
 	return wrapProse(fmt.Sprintf(packageList, len(link.Keys()), len(validate.Rules()), len(link.Routes())))
+}
+
+// ordinaryLifeOfALink is the diagram of the link's table, with only the events of requests and probes.
+func ordinaryLifeOfALink(*testing.T, *tree.Tree) string {
+	table := fsm.Link()
+	events := []fsm.Event{
+		fsm.EventCreateLink, fsm.EventDeleteLink, fsm.EventPauseLink, fsm.EventResumeLink, fsm.EventProbeFailed, fsm.EventProbeOK,
+	}
+
+	var arrows []string
+	reached := []fsm.State{table.Initial()}
+	for i := 0; i < len(reached); i++ {
+		from := reached[i]
+		for _, event := range events {
+			for _, outcome := range table.Cell(from, event) {
+				arrow := fmt.Sprintf("    %s --> %s: %s\n", from, outcome.To, event)
+				if outcome.Verdict != fsm.Accept || outcome.To == from || slices.Contains(arrows, arrow) {
+					continue
+				}
+
+				arrows = append(arrows, arrow)
+				if !slices.Contains(reached, outcome.To) {
+					reached = append(reached, outcome.To)
+				}
+			}
+		}
+	}
+
+	drawing := strings.ReplaceAll(strings.Join(arrows, ""), string(table.Initial()), "[*]")
+	return codeBlock("mermaid", "stateDiagram-v2\n    direction LR\n"+drawing)
 }
