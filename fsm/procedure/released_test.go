@@ -54,7 +54,7 @@ var changedQuestions = map[string]string{
 // With an operator who agrees to everything, each value reaches the end that the release reached, after the same questions.
 // So a stored consent is not asked for again, and no other question is skipped.
 func TestTheValuesOfAReleaseReachTheirEnds(t *testing.T) {
-	for release, want := range map[string]int{"af48c7ce": 12, "a4c380ae": 7} {
+	for release, want := range map[string]int{"af48c7ce": 12, "a4c380ae": 7, "7bb8dc0a": 5} {
 		files, err := filepath.Glob("testdata/" + release + "/*.json")
 		if len(files) != want {
 			t.Fatalf("%s has %d files, want %d: %v", release, len(files), want, err)

@@ -62,6 +62,32 @@ func TestReleasedDumps(t *testing.T) {
 	}
 }
 
+// Open does not replace the functions of a complete schema, so those that a release has created must still do their work.
+func TestReleasedEmptySchemas(t *testing.T) {
+	const dump, version = "7bb8dc0a/postgres-empty.sql", "f3b813fa"
+	pool := startPostgres(t)
+
+	for _, tc := range []struct {
+		schema, export string
+		keys           store.Keyring
+	}{
+		{"clear", "export.json", nil},
+		{"sealed", "export-sealed.json", ring{"k2"}},
+	} {
+		t.Run(tc.schema, func(t *testing.T) {
+			want := readExpected(t, version)
+			check(t, want, tc.keys, tc.keys != nil, func() kv.Backend {
+				b, err := pgstore.Open(t.Context(), restore(t, pool, dump), tc.schema, nil)
+				must(t, err)
+				t.Cleanup(func() { b.Close() })
+
+				importExports(t, opened(t, b, want, tc.keys), version, tc.export)
+				return b
+			})
+		})
+	}
+}
+
 var (
 	// copyBlock matches the statement that fills a table in a dump, and the rows.
 	copyBlock = regexp.MustCompile(`(?ms)^(COPY [^\n]* FROM stdin);\n(.*?)^\\\.\n`)

@@ -104,19 +104,20 @@ func checkExports(t *testing.T, version string) {
 			want := readExpected(t, version)
 			check(t, want, keys, keys != nil, func() kv.Backend {
 				b := memstore.New(nil)
-				hs := opened(t, b, want, keys)
-				for id, c := range hs.clusters {
-					doc, err := os.ReadFile(filepath.Join(version, id, file))
-					if err == nil {
-						err = c.Import(t.Context(), bytes.NewReader(doc))
-					}
-					if err != nil {
-						t.Fatal(err)
-					}
-				}
+				importExports(t, opened(t, b, want, keys), version, file)
 				return b
 			})
 		})
+	}
+}
+
+// importExports imports each cluster's export of a fixture.
+func importExports(t *testing.T, hs *hosts, version, file string) {
+	t.Helper()
+	for id, c := range hs.clusters {
+		doc, err := os.ReadFile(filepath.Join(version, id, file))
+		must(t, err)
+		must(t, c.Import(t.Context(), bytes.NewReader(doc)))
 	}
 }
 
