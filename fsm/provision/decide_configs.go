@@ -102,6 +102,17 @@ func (h *half) differenceWaits(d *validate.Difference) []procedure.Wait {
 	return waits
 }
 
+// waitsOfNewHalf returns the waits that a valid request has for its configs, before or after the creation of its half. The
+// latter are for configs that a server ignores, such as link.prefix.
+func (h *half) waitsOfNewHalf() []procedure.Wait {
+	if waits := h.spellingWaits(); len(waits) > 0 {
+		return waits
+	}
+	h.configs = validate.ListConfigs(h.Request.Configs, h.Edition)
+	d := h.compare(true)
+	return h.differenceWaits(&validate.Difference{Unresolved: d.Unresolved, Unlisted: d.Unlisted, WaitsFor: d.WaitsFor})
+}
+
 // spellingWaits returns a wait for each declared config that probably means another one. A server accepts such a config, and
 // ignores it.
 func (h *half) spellingWaits() (waits []procedure.Wait) {
