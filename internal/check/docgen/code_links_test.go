@@ -19,7 +19,7 @@ import (
 
 // pageInText matches a page that code names. The groups are a section in quotation marks, the start of an address, the
 // page, an anchor, and a line number. Only a page of another repository is cited with a line number.
-var pageInText = regexp.MustCompile(`(?:"([^"]+)" (?:in|of) )?(\S*/blob/main/)?([\w/]*\b[A-Z]{3,}\.md)(?:#([\w-]+))?(:\d)?`)
+var pageInText = regexp.MustCompile(`(?:"([^"]+)" (?:in|of) )?(\S*/blob/main/)?([\w/]*\b(?:[A-Z]+-)?[A-Z]{3,}\.md)(?:#([\w-]+))?(:\d)?`)
 
 // A reader of a message or of go doc has no checkout, and so needs an address. Other comments may name a file.
 const (
