@@ -115,6 +115,9 @@ func TestTopicsOfAVerb(t *testing.T) {
 		{"no match for a restore", link.TruncateAndRestore, link.AlterMirrorsRequest{Pattern: "x.*"}, nil, "List a former source"},
 		{"a wildcard", link.Failover, link.AlterMirrorsRequest{Pattern: "*"}, nil, ".* for all mirror topics"},
 		{"a pattern that closes the anchors' group", link.Failover, link.AlterMirrorsRequest{Pattern: "a)|(b"}, nil, "not a regular expression"},
+		{"a lookahead of Java", link.Failover, link.AlterMirrorsRequest{Pattern: "(?!_).*"}, nil, "in the syntax of Go (RE2), which has no lookahead"},
+		{"a class of Java", link.Failover, link.AlterMirrorsRequest{Pattern: `\p{Alpha}+`}, nil, "in the syntax of Go"},
+		{"a quotation without its end", link.Failover, link.AlterMirrorsRequest{Pattern: `x|\Qa`}, []string{"a"}, ""},
 		{"names and a pattern", link.Failover, link.AlterMirrorsRequest{Names: []string{"a"}, Pattern: "b"}, nil, "not both"},
 		{"neither", link.Failover, link.AlterMirrorsRequest{}, nil, "by names or by a pattern"},
 	} {
