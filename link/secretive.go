@@ -31,35 +31,16 @@ func Secretive(name string) bool {
 	return !near
 }
 
-// shownName returns the name of a config as it may be printed. A line that was split at the wrong place leaves its
-// value in the name.
-func shownName(name string) string {
-	key, rest := userinfo.CutName(name)
-	switch {
-	case hidesKey(key, rest):
-		return redacted
-	case len(rest) <= 1:
-		return name
-	case strings.IndexByte("=: ", rest[0]) >= 0:
-		return key + rest[:1] + redacted
-	}
-	return key + " " + redacted
-}
+// shownName returns the name of a config as it may be printed.
+func shownName(name string) string { return userinfo.ShownName(name, Secretive) }
 
 // shownKey returns the part of a name that is a key, or nothing if that may be a secret.
 func shownKey(name string) string {
-	key, rest := userinfo.CutName(name)
-	if hidesKey(key, rest) {
+	if shownName(name) == userinfo.Redacted {
 		return ""
 	}
+	key, _ := userinfo.CutName(name)
 	return key
-}
-
-// hidesKey reports whether the first part of a name may be a secret. A rest of equals signs may be the padding of Base64.
-func hidesKey(key, rest string) bool {
-	key = strings.TrimSpace(key)
-	isPadded := rest != "" && strings.Trim(rest, "=") == "" && !strings.Contains(key, ".")
-	return Secretive(key) || isPadded && Secretive(key+rest)
 }
 
 // odd reports whether a string does not look like a name that people choose.

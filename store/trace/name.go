@@ -28,7 +28,7 @@ func (l *Line) concealNames(sent []byte) {
 
 	var pairs []string
 	for _, name := range names {
-		if shown := shownName(name); shown != name {
+		if shown := userinfo.ShownName(name, link.Secretive); shown != name {
 			pairs = append(pairs, name, shown, url.PathEscape(name), url.PathEscape(shown))
 		}
 	}
@@ -41,22 +41,7 @@ func (l *Line) concealNames(sent []byte) {
 		text, _ := json.Marshal(replacer.Replace(string(unraw(quoted)))) // can't fail for a string
 		return text
 	}
-	l.Call.Config = shownName(l.Call.Config)
+	l.Call.Config = userinfo.ShownName(l.Call.Config, link.Secretive)
 	l.Call.Body = jsonString.ReplaceAllFunc(l.Call.Body, conceal)
 	l.Answer = jsonString.ReplaceAllFunc(l.Answer, conceal)
-}
-
-// shownName returns the name of a config without a value that ran into it, or hides a name that looks like a secret.
-func shownName(name string) string {
-	key, rest := strings.TrimSpace(name), ""
-	if i := strings.IndexAny(key, "=: \t\r\n"); i >= 0 {
-		key, rest = key[:i], key[i+1:]
-	}
-	switch {
-	case link.Secretive(key) && key != userinfo.Redacted:
-		return userinfo.Redacted
-	case rest != "":
-		return key + "=" + userinfo.Redacted
-	}
-	return name
 }

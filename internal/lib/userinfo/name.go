@@ -21,3 +21,28 @@ func CutName(name string) (key, rest string) {
 	}
 	return name[:end], name[end:]
 }
+
+// ShownName returns the name of a config or a topic as it may be printed. A line that was split at the wrong place leaves a
+// value in the name, so ShownName hides what follows a separator. It hides the whole name if looksSecret reports true for
+// the part before the separator. A nil looksSecret is for names that people choose freely, such as those of topics.
+func ShownName(name string, looksSecret func(string) bool) string {
+	key, rest := CutName(name)
+	if looksSecret != nil {
+		word := strings.TrimSpace(key)
+		isPadded := rest != "" && strings.Trim(rest, "=") == "" && !strings.Contains(word, ".") // as Base64 is
+		if looksSecret(word) || isPadded && looksSecret(word+rest) {
+			return Redacted
+		}
+	}
+
+	if at := strings.IndexByte(key, '@'); at >= 0 {
+		key, rest = name[:at], name[at:]
+	}
+	switch {
+	case rest == "" || strings.TrimSpace(rest[1:]) == "":
+		return name
+	case strings.IndexByte("=:@ ", rest[0]) >= 0:
+		return key + rest[:1] + Redacted
+	}
+	return key + " " + Redacted
+}

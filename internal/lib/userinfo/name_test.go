@@ -30,3 +30,30 @@ func FuzzMayHoldLogin(f *testing.F) {
 		}
 	})
 }
+
+func TestShownName(t *testing.T) {
+	looksSecret := func(word string) bool { return word == "Zq7Wm4Rt8" || word == "WnE3V200==" }
+	for name, want := range map[string]string{
+		"acl.sync.ms":              "acl.sync.ms",
+		"acl.sync.ms=":             "acl.sync.ms=",
+		"orders  ":                 "orders  ",
+		"ssl.key.password=hunter":  "ssl.key.password=[redacted]",
+		"ssl.key.password: hunter": "ssl.key.password:[redacted]",
+		"ssl.key.password hunter":  "ssl.key.password [redacted]",
+		"ssl.key.password\thunter": "ssl.key.password [redacted]",
+		"ssl.key.password\nhunter": "ssl.key.password [redacted]",
+		"ssl.key.password;hunter":  "ssl.key.password [redacted]",
+		"orders@hunter":            "orders@[redacted]",
+		"Zq7Wm4Rt8":                "[redacted]",
+		"Zq7Wm4Rt8=x":              "[redacted]",
+		"WnE3V200==":               "[redacted]",
+	} {
+		got := ShownName(name, looksSecret)
+		if got != want || ShownName(got, looksSecret) != want {
+			t.Errorf("%q is shown as %q, and that as %q; want %q for both", name, got, ShownName(got, looksSecret), want)
+		}
+	}
+	if got := ShownName("Zq7Wm4Rt8", nil); got != "Zq7Wm4Rt8" {
+		t.Errorf("the name of a topic is shown as %q", got)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -372,14 +373,7 @@ func isPlainTopicConfig(name, value string) bool {
 	return !secretTopicConfig.MatchString(name) && isPlainValue(value)
 }
 
-// shownName returns the name of a config for a message. A name that looks like a secret, such as a password without its
-// key, is redacted.
-func shownName(name string) string {
-	if link.Secretive(name) {
-		return redacted
-	}
-	return name
-}
+func shownName(name string) string { return userinfo.ShownName(name, link.Secretive) }
 
 func shownValue(name, value string) string {
 	if key, known := link.LookupKey(name); !known || key.Sensitive {
