@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
@@ -16,22 +17,22 @@ var ownWords = [...]struct {
 	{codes.OutOfPlace, "this can't happen in the state of the topic"},
 	{codes.AlreadySo, "nothing to do"},
 	{codes.NotFetching, "nothing is being fetched"},
-	{codes.NoSuchTopic, "Topic '{topic}' does not exist."},
-	{codes.NoSuchMirror, "The mirror topic doesn't exist: '{topic}' on '{link}'."},
+	{codes.NoSuchTopic, "Topic '{topic}' " + phrase.DoesNotExist + "."},
+	{codes.NoSuchMirror, "The mirror topic " + phrase.DoesntExist + ": '{topic}' on '{link}'."},
 	{codes.NotAMirror, "Topic '{topic}' is not a mirror of '{link}'."},
-	{codes.AlreadyAMirror, "Topic '{topic}' is already a mirror of '{link}'."},
+	{codes.AlreadyAMirror, "Topic '{topic}' is " + phrase.AlreadyMirror + " of '{link}'."},
 	{codes.TopicExists, textExists},
 	{codes.TopicRenaming, "The name of the mirror topic must be the link's prefix and the name of its source topic."},
 	{codes.SourceHalf, "A link with link.mode SOURCE hosts no mirror topics."},
-	{codes.SourceUnreadable, "The source topic does not exist or the link may not read it."},
+	{codes.SourceUnreadable, "The source topic " + phrase.DoesNotExist + " or the link may not read it."},
 	{codes.TwoCycle, "The source topic is itself a mirror of topic '{topic}'."},
 	{codes.AlreadyStopped, textStopped},
-	{codes.MirrorFailed, "Mirror topic '{topic}' has failed. To mirror its source again, delete it and create it " +
+	{codes.MirrorFailed, "Mirror topic '{topic}' " + phrase.HasFailed + ". To mirror its source again, delete it and create it " +
 		"again. A failover makes it writable, but don't restore its source from it without a dry run: " +
 		"a restore removes the records that only the source has."},
 	{codes.MirrorPaused, "Mirror topic '{topic}' is paused."},
 	{codes.MirrorPending, "Mirror topic '{topic}' is between two states."},
-	{codes.MidReverse, "Mirror topic '{topic}' is being reversed. Pause the mirror topic once it shows why it waits, and then fail it over. On its source, only deleting the link with force helps."},
+	{codes.MidReverse, "Mirror topic '{topic}' " + phrase.BeingReversed + ". Pause the mirror topic once it shows why it waits, and then fail it over. On its source, only deleting the link with force helps."},
 	{codes.MidRestore, "Topic '{topic}' is being restored from its peer."},
 	{codes.Strict, "The strict policy does not allow this change."},
 	{codes.Repeated, "Mirror topic '{topic}' is already in that state."},
@@ -40,8 +41,8 @@ var ownWords = [...]struct {
 	{codes.PeerUnreachable, "The other cluster of '{link}' can't be reached."},
 	{codes.PeerNotWritable, "Topic '{topic}' on the other cluster is not a writable topic that could be fenced."},
 	{codes.PeerNotStopped, "Topic '{topic}' on the other cluster is not a stopped mirror of '{link}'."},
-	{codes.PeerNotAhead, "Topic '{topic}' can't be restored: the topic on the other cluster did not stop later, or its restore was withdrawn. It may have newer records all the same, so compare both, and decide which to keep."},
-	{codes.WrittenAgain, "Topic '{topic}' has got records since its restore was withdrawn, and a restore would delete them. Compare it with the topic on the other cluster, and decide which to keep. Save the records that only the other one has, and mirror that one anew."},
+	{codes.PeerNotAhead, "Topic '{topic}' can't be restored: the topic on the other cluster " + phrase.NotStoppedLater + ", or its " + phrase.RestoreWithdrawn + ". It may have newer records all the same, so compare both, and decide which to keep."},
+	{codes.WrittenAgain, "Topic '{topic}' has got records since its " + phrase.RestoreWithdrawn + ", and a restore would delete them. Compare it with the topic on the other cluster, and decide which to keep. Save the records that only the other one has, and mirror that one anew."},
 	{codes.PeerNotFenced, "The other cluster has not yet made topic '{topic}' read-only."},
 	{codes.NotFenced, "Producers' records may still reach topic '{topic}'."},
 	{codes.StaleRequest, "The request is out of date: topic '{topic}' has changed since."},
@@ -74,10 +75,10 @@ func words(code link.Code, state State) string {
 		return "the state is empty"
 	}
 	if wait, ok := awaited[state]; ok && code == codes.MirrorPending {
-		return "Mirror topic '{topic}' is " + string(state) + ": " + wait + "."
+		return "Mirror topic '{topic}' " + phrase.Is + string(state) + ": " + wait + "."
 	}
 	if code == codes.MidReverse && state == pendingMirror { // a link that is cut off hides that this is the source
-		return "Topic '{topic}' is being reversed, and is the source. Pause the mirror topic on the other cluster, which makes this one writable. If that cluster stays down, only deleting the link here with force helps."
+		return "Topic '{topic}' " + phrase.BeingReversed + ", and is the source. Pause the mirror topic on the other cluster, which makes this one writable. If that cluster stays down, only deleting the link here with force helps."
 	}
 	for i := range ownWords {
 		if ownWords[i].code == code {

@@ -1,6 +1,10 @@
 package link
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
+)
 
 // LossKind tells what a mirror topic has missed. The API has no code for a loss, so a server that is built on package
 // store begins the message of such a [LinkTaskError] with the kind and a colon, such as "Lost: …". These words never
@@ -43,14 +47,14 @@ func LossOf(message string) LossKind {
 		}
 	}
 
-	isIncomplete := word == "The mirror topic is incomplete"
+	isIncomplete := word == phrase.Incomplete
 	isPromotion := word == "The mirror topic stays PENDING_STOPPED"
 	switch {
 	case !isIncomplete && !isPromotion:
 		return ""
-	case strings.Contains(message, "may have keys that the compacted source topic has deleted"):
+	case strings.Contains(message, "may have keys that the compacted source "+phrase.HasDeleted):
 		return LossSuspected
-	case isIncomplete, strings.Contains(message, "before they were copied"):
+	case isIncomplete, strings.Contains(message, phrase.NotCopied):
 		return LossProved
 	}
 	return ""

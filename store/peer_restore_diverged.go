@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -83,7 +83,7 @@ func areBelow(epochs []EpochEnd, limits []int64) bool {
 // divergence says how two logs differ below the cut of a restore.
 type divergence string
 
-func (d divergence) Error() string { return text.Diverged + ": " + string(d) }
+func (d divergence) Error() string { return phrase.Diverged + ": " + string(d) }
 
 // checkBelowStops returns a [divergence] if the ends or the epochs show one below the stop offsets of the peer.
 // A local log that only ends earlier has none: it gets the rest from the peer.
@@ -177,5 +177,5 @@ func (c *Cluster) holdRestore(ctx context.Context, m *mirrorRecord, d *Duty, fou
 // hasDiverged reports whether the restore of a topic waits because the logs differ. They are not compared again: retention
 // or compaction on the other cluster could hide the difference.
 func hasDiverged(m *Mirror) bool {
-	return m.State.Status == link.MirrorPendingSetupForRestore && strings.HasPrefix(m.Reason.ErrorMessage, text.Diverged)
+	return m.State.Status == link.MirrorPendingSetupForRestore && strings.HasPrefix(m.Reason.ErrorMessage, phrase.Diverged)
 }

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/internal/lib/plain"
 	"github.com/clusterlink-go/clusterlink/internal/lib/topicconfig"
 	"github.com/clusterlink-go/clusterlink/link"
@@ -199,7 +200,7 @@ func (s *server) createTopic(w http.ResponseWriter, req *http.Request, cluster s
 		return
 	}
 	if s.world.EndOffsets(cluster, body.Name) != nil {
-		fail(w, &store.Refusal{Kind: store.ErrTopicExists, Status: 400, Code: 40002, Message: "Topic '" + body.Name + "' already exists."})
+		fail(w, &store.Refusal{Kind: store.ErrTopicExists, Status: 400, Code: 40002, Message: "Topic '" + body.Name + "' " + phrase.AlreadyExists + "."})
 		return
 	}
 	if err := link.CheckTopic(body.Name); body.Validate && err == nil {

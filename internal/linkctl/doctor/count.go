@@ -6,7 +6,7 @@ import (
 	"regexp"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -113,17 +113,17 @@ var dryRunCures = []struct {
 	message *regexp.Regexp
 	cure    string
 }{
-	{regexp.MustCompile(text.Diverged), cureNoRestore + " Afterwards list both clusters, and count again."},
+	{anyOf(phrase.Diverged), cureNoRestore + " Afterwards list both clusters, and count again."},
 	{notAuthorized, cureNotAuthorized},
 	{regexp.MustCompile(`(?i)bi-?directional|prefix`), "It needs a bidirectional link without a prefix. " + cureNoRestore},
-	{regexp.MustCompile(`does not exist|doesn't exist`), "The other cluster has no such topic: create it there as a mirror topic. Then list both clusters, and count again."},
+	{anyOf(phrase.DoesNotExist, phrase.DoesntExist), "The other cluster has no such topic: create it there as a mirror topic. Then list both clusters, and count again."},
 	{wrongDirection, "The topic on the other cluster may have the newer records. " + cureTwoWriters},
-	{regexp.MustCompile(`already a mirror|is PENDING_`), "The other cluster mirrors the topic already, or is about to: add a new listing of it with --other, and count again."},
-	{regexp.MustCompile(`has failed`), "Examine the FAILED topic on the other cluster first. " + cureNoRestore},
+	{anyOf(phrase.AlreadyMirror, phrase.Is+"PENDING_"), "The other cluster mirrors the topic already, or is about to: add a new listing of it with --other, and count again."},
+	{anyOf(phrase.HasFailed), "Examine the FAILED topic on the other cluster first. " + cureNoRestore},
 }
 
 // wrongDirection matches the rejections of a restore that may delete the records which matter.
-var wrongDirection = regexp.MustCompile(`earlier topic|was replaced|did not stop later|restore was withdrawn`)
+var wrongDirection = anyOf(phrase.EarlierTopic, phrase.WasReplaced, phrase.NotStoppedLater, phrase.RestoreWithdrawn)
 
 func cureOfDryRun(message string) string {
 	for _, row := range dryRunCures {

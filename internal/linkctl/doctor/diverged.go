@@ -3,7 +3,7 @@ package doctor
 import (
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 )
 
 // Either of two writable topics may have the records that matter, and the direction in which a restore is accepted
@@ -27,4 +27,4 @@ const (
 
 // isDiverged reports whether a message says that a restore can't go on, because the two logs differ below the offsets
 // at which it would truncate.
-func isDiverged(message string) bool { return strings.Contains(message, text.Diverged) }
+func isDiverged(message string) bool { return strings.Contains(message, phrase.Diverged) }

@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -413,12 +414,12 @@ func (x *examiner) answer(a *link.AlterMirrorData) {
 }
 
 func isAlreadyStopped(a *link.AlterMirrorData) bool {
-	return strings.Contains(a.ErrorMessage, "has already stopped its mirror")
+	return strings.Contains(a.ErrorMessage, phrase.AlreadyStopped)
 }
 
 var (
 	notAuthorized = regexp.MustCompile(`(?i)authorization ?(?:failed|exception)|not authorized`)
-	linkExists    = regexp.MustCompile(`(?i)link (?:\S+ )?already exists|ClusterLinkExistsException`)
+	linkExists    = regexp.MustCompile(`(?i)link (?:\S+ )?` + phrase.AlreadyExists + `|ClusterLinkExistsException`)
 )
 
 // rejection returns the code of the finding about a rejected request, and its hint if the cause is a known one.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
 )
@@ -74,10 +75,10 @@ func isReversing(s link.MirrorStatus) bool {
 
 // isRejectedForReversal reports whether a verb was rejected because its topic is being reversed.
 func isRejectedForReversal(message string) bool {
-	return strings.Contains(message, "is being reversed")
+	return strings.Contains(message, phrase.BeingReversed)
 }
 
 // isCutOffReversal reports whether a reason says that a reversal can't connect to the other cluster.
 func isCutOffReversal(message string) bool {
-	return strings.Contains(message, "give the reversal up") && strings.Contains(message, "connection to the remote cluster")
+	return strings.Contains(message, phrase.GiveReversalUp) && strings.Contains(message, phrase.RemoteConnection)
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/clusterlink-go/clusterlink/internal/lib/text"
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
@@ -90,7 +90,7 @@ func (t *topic) waitsAsDiverged(partition int) step {
 		switch {
 		case m.Status != link.MirrorPendingSetupForRestore:
 			return finalError{errors.New("CompareBelow does not notice the other record, so the log is cut")}
-		case !strings.HasPrefix(m.Reason.ErrorMessage, text.Diverged):
+		case !strings.HasPrefix(m.Reason.ErrorMessage, phrase.Diverged):
 			return fmt.Errorf("CompareBelow does not succeed: the restore waits with %s %s", m.State.Transition, m.Reason.ErrorMessage)
 		case !strings.Contains(m.Reason.ErrorMessage, fmt.Sprintf("partition %d has another record at offset 1 ", partition)):
 			return finalError{fmt.Errorf("CompareBelow must report offset 1 of partition %d, but %s", partition, m.Reason.ErrorMessage)}

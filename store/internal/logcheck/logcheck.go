@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/internal/topics"
@@ -188,13 +189,13 @@ func reason(code link.TaskErrorCode, format string, args ...any) *Reason {
 
 // Unreadable returns the reason for a partition whose offsets are unknown on one of the two clusters.
 func Unreadable(partition int) *Reason {
-	return reason(link.TaskUnknownTopicOrPartition, "the offsets of partition %d are unknown; it may have no leader", partition)
+	return reason(link.TaskUnknownTopicOrPartition, "the offsets of partition %d are unknown; it may have "+phrase.NoLeader, partition)
 }
 
 // UnreadableHere is [Unreadable] for a partition of the mirror topic's own cluster.
 func UnreadableHere(partition int) *Reason {
 	r := Unreadable(partition)
-	r.Text += " on this cluster"
+	r.Text += phrase.OnThisCluster
 	return r
 }
 

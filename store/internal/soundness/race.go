@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
@@ -63,5 +64,5 @@ func taken(what string, err error) bool {
 	want := map[string]error{"name": store.ErrLinkExists, "prefix": store.ErrPrefixExists, "topic": store.ErrTopicExists}[what]
 	answer := store.APIError(err, link.Edition{})
 	return want != nil && errors.Is(err, want) && answer.Status >= 400 && answer.Status < 500 &&
-		strings.Contains(answer.Body.Message, "already exists")
+		strings.Contains(answer.Body.Message, phrase.AlreadyExists)
 }

@@ -5,17 +5,34 @@ import (
 	"embed"
 	"slices"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/phrase"
+	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // shellFiles has the fixed texts of scripts. Those in shell/confluent are for the confluent command, those in
 // shell/platform for Kafka's own tools, and the others for both.
 //
 //   - A line that is only a comment is not printed.
-//   - {{NAME}}, at most once in a line, stands for the file NAME, indented like that line.
+//   - {{Name}} stands for the words of that name in [phrases].
+//   - Another {{NAME}}, at most once in a line, stands for the file NAME, indented like that line.
 //   - A program of awk stands in single quotes, so it must not contain one.
 //
 //go:embed shell
 var shellFiles embed.FS
+
+// phrases fills in the words by which a script recognizes a message of the server. They stand in single quotes.
+var phrases = strings.NewReplacer(
+	"{{BeingReversed}}", phrase.BeingReversed,
+	"{{Diverged}}", phrase.Diverged,
+	"{{NotStoppedLater}}", phrase.NotStoppedLater,
+	"{{RestoreWithdrawn}}", phrase.RestoreWithdrawn,
+	"{{LossProved}}", string(link.LossProved),
+	"{{LossSuspected}}", string(link.LossSuspected),
+	"{{Incomplete}}", phrase.Incomplete,
+	"{{NotCopied}}", phrase.NotCopied,
+	"{{HasDeleted}}", phrase.HasDeleted,
+)
 
 // shellPart is a function or variable that scripts share. Its functions return their failures, and do not rely on
 // set -e, which a shell ignores before ||.
@@ -87,7 +104,7 @@ func Text(name string, platform bool) string {
 	return strings.Join(lines, "\n")
 }
 
-// readShellFile returns the tool's own file of this name, or else the shared one.
+// readShellFile returns the tool's own file of this name, or else the shared one, with its phrases.
 func readShellFile(name string, platform bool) string {
 	dir := "shell/confluent/"
 	if platform {
@@ -98,5 +115,5 @@ func readShellFile(name string, platform bool) string {
 	if err != nil {
 		content, _ = shellFiles.ReadFile("shell/" + name) // can't fail: a test reads each name for both tools
 	}
-	return string(content)
+	return phrases.Replace(string(content))
 }

@@ -14,7 +14,7 @@ ask_why() { # FUNCTION 'OPTION...': prints the new reasons of ten more waiting t
 
     failover="confluent kafka mirror failover --link $link $on -- $name"
     case $why in
-    *'the logs have diverged'*)
+    *'{{Diverged}}'*)
       hint="Nothing of $name was cut. To make it writable again: $failover"
       if [ "$side" = there ] && "$1_withdraw" "$name" < /dev/null > "$answer" && ! grep -q -E '"error_message": *"[^"]|"error_code": *"?-?[1-9]' "$answer"; then
         hint="Nothing of $name was cut, and its restore was withdrawn, so it becomes writable on $at"
@@ -23,7 +23,7 @@ ask_why() { # FUNCTION 'OPTION...': prints the new reasons of ten more waiting t
       hint="$hint This prints those on $at: confluent kafka topic consume --from-beginning --print-key --print-offset $on -- $name."
       hint="$hint Then delete the topic that you don't keep, and create it again as a mirror topic of link $link. If that is the one on $at, run this script again."
       ;;
-    *'"Lost:'* | *'"Suspected:'* | *'"The mirror topic is incomplete'* | *'STOPPED: '*'before they were copied'* | *'STOPPED: '*'topic has deleted'*)
+    *'"{{LossProved}}:'* | *'"{{LossSuspected}}:'* | *'"{{Incomplete}}'* | *'STOPPED: '*'{{NotCopied}}'* | *'STOPPED: '*'{{HasDeleted}}'*)
       hint="$name is incomplete on $at, so no promotion or reversal ends. To make it writable as it is: $failover"
       [ "$side" = here ] ||
         hint="$name is incomplete on $at. Save the records that only it has, delete it there, create it again as a mirror topic, and run this script again."
