@@ -5,8 +5,9 @@
 // Three rules judge it:
 //
 //  1. Under faults and overload, only safety counts. A topic has one writer, and keeps its records and offsets, also in a
-//     promotion; a failover keeps the offset that both clusters had (roles_test.go, records_test.go). The code of each reason
-//     names an injected fault or an operator's act; INTERNAL_ERROR and UNKNOWN may stand for any fault (reasons_test.go).
+//     promotion; a failover keeps the offset that both clusters had (roles_test.go, records_test.go). No task writes
+//     an older config or offset over a newer one (older_test.go). The code of each reason names an injected fault or an
+//     operator's act; INTERNAL_ERROR and UNKNOWN may stand for any fault (reasons_test.go).
 //  2. Then everything is healed, also a slow store, and all work must end within one fixed limit (end_test.go). In a third
 //     of the runs the other clusters stay dead, and each failover must end.
 //  3. Only on a quick store are statuses and speed judged (status_test.go), and the calls of Options.Changed complete. A call

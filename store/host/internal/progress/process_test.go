@@ -36,6 +36,7 @@ type process struct {
 	stop    context.CancelFunc
 	// connections has an element for each call to the store, if their number is limited.
 	connections chan struct{}
+	sourceReads sourceReads
 
 	mu     sync.Mutex
 	random *rand.Rand
