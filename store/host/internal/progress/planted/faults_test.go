@@ -81,3 +81,48 @@ var faults = []fault{
 	{"Options.Changed misses the end of a verb", []edit{{inStore, "Cluster.announce", `if a.event == "drained" { return }`}}},
 	{"FAILED topics are hidden", []edit{{inHost, "failedTopics.count", "return 0"}}},
 }
+
+// aimedFault is a fault that one rule must find. says is a part of that rule's verdict.
+type aimedFault struct {
+	fault
+	says string
+}
+
+// olderValues are for the rule that no task writes an older value over a newer one. The next round repairs their harm, so the
+// checks at the end can't find them. In each, a round writes what it has read before a newer sync.
+var olderValues = []aimedFault{
+	{fault{"old configs get a new ticket", []edit{{inTasks, "topicSync.syncConfigs", `
+		if items := resetItems(nil, duties); len(items) > 0 {
+			if old, err := s.readConfigs(ctx, a, s.link, items); err == nil {
+				time.Sleep(3 * time.Second)
+				defer func() { s.beginSourceRead(items, forConfigs); s.writeConfigs(ctx, a, items, old) }()
+			}
+		}`}}}, "older value over a newer one: max.message.bytes"},
+	{fault{"old offsets get a new ticket", []edit{{inTasks, "topicSync.syncAll", `
+		if items := resetItems(nil, s.duties()); len(items) > 0 && r.name == link.TaskConsumerOffsetSync {
+			if old, err := s.readSourceOffsets(ctx, a, items, false); err == nil {
+				old.read, old.readAt = s.now(), time.Now()
+				time.Sleep(3 * time.Second)
+				defer func() { s.beginSourceRead(items, forOffsets); s.commitOffsets(ctx, a, items, old) }()
+			}
+		}`}}}, "older value over a newer one: the offset"},
+}
+
+// races are the faults that the quick size of package sweep must find.
+var races = []aimedFault{
+	{fault{"a ticket is never void", []edit{{inTasks, "remembered.isVoid", "return false"}}}, "OLDER"},
+	{fault{"the counter deletions is ignored", []edit{{inHost, "Copier.Delete", `
+		uncounted := c.topics.use(topic)
+		defer c.topics.release(uncounted)
+		uncounted.deletions.Add(-1)
+		defer uncounted.deletions.Add(1)`}}}, "DELETED"},
+	{fault{"failureOf shows the reason of an item that is not current", []edit{{inTasks, "Engine.isReasonOutdated", "return false"}}}, "BLAME"},
+}
+
+// ofProgress returns the faults that TestProgress must find.
+func ofProgress() (all []aimedFault) {
+	for _, f := range faults {
+		all = append(all, aimedFault{fault: f}) // any rule may find it
+	}
+	return append(all, olderValues...)
+}

@@ -14,9 +14,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/clusterlink-go/clusterlink/internal/testutil/testsize"
 )
 
-var seeds = flag.Int("planted.seeds", 0, "the number of seeds within which TestProgress must find each fault")
+var (
+	seeds  = flag.Int("planted.seeds", 0, "the number of seeds within which TestProgress must find each fault")
+	sweeps = flag.Bool("planted.sweep", false, "require that the quick size of TestSweep finds each planted race")
+)
 
 // variable is the environment variable that names the fault.
 const variable = "CLUSTERLINK_PLANTED_FAULT"
@@ -28,13 +33,13 @@ func TestProgressFindsEachFault(t *testing.T) {
 		t.Skip("needs -planted.seeds, which the job progress sets")
 	}
 
-	binary := build(t, plantAll(t))
-	for _, f := range faults {
+	binary := build(t, "..", plantAll(t))
+	for _, f := range ofProgress() {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			for seed := range *seeds {
 				verdict := play(t, binary, f.name, seed)
-				if verdict == "" {
+				if verdict == "" || !strings.Contains(verdict, f.says) {
 					continue
 				}
 				if without := play(t, binary, "", seed); without != "" {
@@ -43,7 +48,7 @@ func TestProgressFindsEachFault(t *testing.T) {
 				t.Logf("seed %d: %.200s", seed, verdict)
 				return
 			}
-			t.Errorf("%d seeds pass with the fault", *seeds)
+			t.Errorf("none of %d seeds finds the fault", *seeds)
 		})
 	}
 }
@@ -67,10 +72,45 @@ func play(t *testing.T, binary, fault string, seed int) (verdict string) {
 	return string(match[1])
 }
 
+func TestTheQuickSweepFindsEachRace(t *testing.T) {
+	if !*sweeps {
+		t.Skip("needs -planted.sweep, which the job progress sets")
+	}
+
+	binary := build(t, "../../sweep", plantAll(t))
+	if verdicts := sweep(t, binary, ""); len(verdicts) > 0 {
+		t.Fatalf("the sweep also fails without a fault: %q", verdicts)
+	}
+	for _, f := range races {
+		t.Run(f.name, func(t *testing.T) {
+			verdicts := sweep(t, binary, f.name)
+			found := slices.DeleteFunc(slices.Clone(verdicts), func(verdict string) bool { return !strings.Contains(verdict, f.says) })
+			if len(found) == 0 {
+				t.Fatalf("no case says %s; the verdicts are %q", f.says, verdicts)
+			}
+			t.Logf("%d cases find it, such as: %s", len(found), found[0])
+		})
+	}
+}
+
+var verdictOfCase = regexp.MustCompile(`FAULT .*`)
+
+// sweep plays the quick size with a fault, and returns why cases fail.
+func sweep(t *testing.T, binary, fault string) (verdicts []string) {
+	cmd := exec.CommandContext(t.Context(), binary, "-test.run=^TestSweep$")
+	cmd.Env = append(os.Environ(), testsize.Variable+"=0", variable+"="+fault)
+	output, err := cmd.CombinedOutput()
+	verdicts = verdictOfCase.FindAllString(string(output), -1)
+	if err != nil && len(verdicts) == 0 {
+		t.Fatalf("the sweep ends without a verdict: %v\n%s", err, output)
+	}
+	return verdicts
+}
+
 // plantAll returns the files that have a fault, with their new text, by their paths.
 func plantAll(t *testing.T) map[string]string {
 	edited := map[string]string{}
-	for _, f := range faults {
+	for _, f := range slices.Concat(ofProgress(), races) {
 		for _, e := range f.edits {
 			if err := e.plant(f.name, edited); err != nil {
 				t.Fatalf("the fault %q: %v", f.name, err)
@@ -145,8 +185,8 @@ func missingImports(file *ast.File, code string) (declarations string) {
 	return declarations
 }
 
-// build returns the path of TestProgress with these files in place of the checkout's.
-func build(t *testing.T, edited map[string]string) (binary string) {
+// build returns the path of the tests of a package, with these files in place of the checkout's.
+func build(t *testing.T, pkg string, edited map[string]string) (binary string) {
 	dir := t.TempDir()
 	write := func(name string, content []byte) (path string) {
 		path = filepath.Join(dir, name)
@@ -165,8 +205,8 @@ func build(t *testing.T, edited map[string]string) (binary string) {
 		t.Fatal(err)
 	}
 
-	binary = filepath.Join(dir, "progress.test")
-	cmd := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-overlay", write("overlay.json", overlay), "-o", binary, "..")
+	binary = filepath.Join(dir, "planted.test")
+	cmd := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-overlay", write("overlay.json", overlay), "-o", binary, pkg)
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("the faults don't fit the library; change them in faults_test.go: %v\n%s", err, output)
 	}
