@@ -2,15 +2,15 @@ package fsm
 
 import (
 	"cmp"
-	"errors"
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/codes"
+	"github.com/clusterlink-go/clusterlink/internal/lib/failure"
 	"github.com/clusterlink-go/clusterlink/link"
 )
 
 // ErrRejected matches every [*TransitionError].
-var ErrRejected = errors.New("fsm: event rejected")
+var ErrRejected = failure.Rejected
 
 // Verdict is the effect of an event: the [Outcome] that applies and, for a rejection,
 // the facts that caused it. The zero Verdict is invalid. It is a comparable value.

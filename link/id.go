@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/clusterlink-go/clusterlink/internal/lib/failure"
 )
 
 // ID is the id of a link, 16 bytes that both halves share. As a string it is
@@ -85,15 +87,24 @@ func (id ID) MarshalText() ([]byte, error) {
 }
 
 // UnmarshalText implements [encoding.TextUnmarshaler] like [ParseID], but reads the
-// empty string as the zero ID.
+// empty string as the zero ID. It is for ids that a server has stored, so [AnswerTo] answers its error with 500.
 func (id *ID) UnmarshalText(text []byte) error {
 	if len(text) == 0 {
 		*id = ID{}
 		return nil
 	}
 	parsed, err := ParseID(string(text))
-	if err == nil {
-		*id = parsed
+	if err != nil {
+		return storedIDError{err}
 	}
-	return err
+	*id = parsed
+	return nil
 }
+
+// storedIDError is the error of [ParseID] for an id that no request has sent, so the client is not to blame.
+type storedIDError struct{ cause error }
+
+func (e storedIDError) Error() string { return e.cause.Error() }
+func (e storedIDError) Unwrap() error { return e.cause }
+
+func (storedIDError) Answer() (int, ErrorBody) { return AnswerTo(failure.Record) }

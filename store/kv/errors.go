@@ -1,23 +1,23 @@
 package kv
 
-import "errors"
+import "github.com/clusterlink-go/clusterlink/internal/lib/failure"
 
 // Errors of a [Backend]. Implementations wrap them; callers match them with errors.Is.
 var (
 	// ErrConflict: a condition of the transaction was not met.
-	ErrConflict = errors.New("kv: conflict")
+	ErrConflict = failure.Conflict
 	// ErrTooLarge: the transaction or a value exceeds a limit.
-	ErrTooLarge = errors.New("kv: too large")
+	ErrTooLarge = failure.TooLarge
 	// ErrUnknownOutcome: the transaction may have been applied or not.
-	ErrUnknownOutcome = errors.New("kv: unknown outcome")
+	ErrUnknownOutcome = failure.UnknownOutcome
 	// ErrMisuse: the call breaks a rule of Backend: an empty key, one key in two
 	// operations, a limit that is not positive.
-	ErrMisuse = errors.New("kv: misuse")
+	ErrMisuse = failure.Misuse
 	// ErrCompacted: the revision asked for is no longer kept, or was never reached.
-	ErrCompacted = errors.New("kv: compacted")
+	ErrCompacted = failure.Compacted
 	// ErrClosed: the backend was closed.
-	ErrClosed = errors.New("kv: closed")
+	ErrClosed = failure.Closed
 	// ErrFailed: the backend can't recover, so every call and every running Watch fails until it is opened again. A host
 	// then asks for a restart. An outage that can end by itself must not match it.
-	ErrFailed = errors.New("kv: failed until opened again")
+	ErrFailed = failure.Failed
 )
