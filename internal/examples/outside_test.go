@@ -25,9 +25,14 @@ func TestCopiesWorkInAnOutsideModule(t *testing.T) {
 			return slices.Contains(removed, file)
 		})
 		kits := slices.DeleteFunc(linkedTests(t, read(t, "../docs/TESTING.md")), func(file string) bool {
-			return strings.HasPrefix(file, "server/") // SERVER.md links them too
+			return strings.HasPrefix(file, "server/") || strings.HasPrefix(file, "owntable/") // see below
 		})
 		testOutside(t, slices.Concat(copied, linkedTests(t, page), kits))
+	})
+
+	t.Run("own table", func(t *testing.T) {
+		isForRepository := func(file string) bool { return strings.HasSuffix(file, "_repo_test.go") }
+		testOutside(t, slices.DeleteFunc(glob(t, "owntable", []string{"*.go"}), isForRepository))
 	})
 
 	t.Run("server", func(t *testing.T) {
