@@ -58,8 +58,8 @@ func reads(t testing.TB) []readCost {
 		}
 	}
 	return []readCost{
-		{"GetLink", 16, func() { _, err := c.GetLink(t.Context(), "L"); must(err) }},
-		{"GetMirror", 20, func() { _, err := c.GetMirror(t.Context(), "L", "T7"); must(err) }},
+		{"GetLink", 4, func() { _, err := c.GetLink(t.Context(), "L"); must(err) }},
+		{"GetMirror", 8, func() { _, err := c.GetMirror(t.Context(), "L", "T7"); must(err) }},
 		{"ListMirrors", 160, func() { _, err := c.ListMirrors(t.Context(), store.MirrorQuery{Link: "L"}); must(err) }},
 		{"Duties", 170, func() { _, err := c.Duties(t.Context(), store.MirrorQuery{}); must(err) }},
 		{"answer with a link", 170, call(link.OpGetLink)},
