@@ -18,7 +18,8 @@ type Transition struct {
 // Hooks are functions that [Machine.Fire] calls around an accepted event, in the order
 // of the fields; nil ones are skipped. Leave and Enter are not called if the state
 // stays the same. The context has the caller's values but is not cancelled with it, so
-// that a transition is never left half done.
+// that a transition is never left half done. For a change of configs that pauses or
+// resumes a link, Before and Leave can be called twice: see [Machine.FireLink].
 //
 // A hook can call Fire of other machines, and must pass its context then. A call that
 // would wait for the hook itself returns [ErrReentrant]. After the hook has returned,
