@@ -10,9 +10,9 @@ import (
 
 var (
 	rulePairOrder = &Rule{
-		Code: "pair-order", Severity: SeverityInfo, Confidence: link.Documented, Source: "CFKX 926-936; KCP reconciler.go:10-17",
+		Code: "pair-order", Severity: SeverityWarning, Confidence: link.Documented, Source: "CFKX 926-936; KCP reconciler.go:10-17",
 		Title:   "The OUTBOUND half is created first.",
-		Why:     "It looks for the other half while it is created, and takes its id.",
+		Why:     "It looks for the other half while it is created, and takes its id. A cluster rejects a SOURCE half that comes first. It accepts a BIDIRECTIONAL half, but the halves then get different ids, and never connect.",
 		Cure:    "Create the INBOUND half first.",
 		Example: `{"body":{"destination_cluster_id":"cluster-b","configs":[{"name":"bootstrap.servers","value":"broker-b.example.com:9092"},{"name":"link.mode","value":"SOURCE"},{"name":"local.security.protocol","value":"PLAINTEXT"}]},"other":{"body":{"source_cluster_id":"cluster-a","configs":[{"name":"connection.mode","value":"INBOUND"}]}}}`,
 	}
@@ -29,7 +29,7 @@ var (
 // It returns all problems, those of a first, with pointers that begin with /a or /b. A nil b means that a
 // is alone. The shape is [NoShape] if the halves don't make a link, a mode is unknown, or a half is malformed.
 //
-// The order of a and b matters in one case only: an info says so if b must be created before a.
+// The order of a and b matters in one case only: the warning pair-order says that b must be created before a.
 func CheckPair(a, b *Definition) (Shape, Problems) {
 	a = cmp.Or(a, &Definition{})
 	shape, between := CheckBetween(a, b)

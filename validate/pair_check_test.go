@@ -85,3 +85,20 @@ func TestCheckPair(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOutboundHalfBeforeItsInboundHalfIsAWarning(t *testing.T) {
+	for mode, modeOfInbound := range map[string]string{"SOURCE": "DESTINATION", "BIDIRECTIONAL": "BIDIRECTIONAL"} {
+		t.Run(mode, func(t *testing.T) {
+			outbound := &Definition{Request: link.NewCreateRequest(
+				"link.mode", mode, "bootstrap.servers", "west.example.com:9092", "local.security.protocol", "PLAINTEXT")}
+			inbound := &Definition{Request: link.NewCreateRequest("link.mode", modeOfInbound, "connection.mode", "INBOUND")}
+
+			if _, ps := CheckBetween(outbound, inbound); len(ps) != 1 || ps[0].Code != "pair-order" || ps[0].Severity != SeverityWarning {
+				t.Errorf("the wrong order has the problems %v, want the warning pair-order", ps)
+			}
+			if _, ps := CheckBetween(inbound, outbound); len(ps) != 0 {
+				t.Errorf("the right order has the problems %v", ps)
+			}
+		})
+	}
+}

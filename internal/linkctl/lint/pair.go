@@ -22,12 +22,22 @@ const (
 
 // Pair is like [validate.CheckBetween] for one or two definitions and their results of [Linter.ForValidate]. It also compares
 // their expressions.
-func Pair(list []*Definition, requests [2]*validate.Definition) (validate.Shape, validate.Problems) {
+func Pair(list []*Definition, requests [2]*validate.Definition) (shape validate.Shape, problems validate.Problems) {
 	if len(list) < 2 || !list[0].Legible() || !list[1].Legible() {
-		return validate.CheckBetween(requests[0], requests[1])
+		shape, problems = validate.CheckBetween(requests[0], requests[1])
+	} else {
+		shape, problems = compare(newHalf(list[0], requests[0]), newHalf(list[1], requests[1]))
 	}
-	return compare(newHalf(list[0], requests[0]), newHalf(list[1], requests[1]))
+
+	for i := range problems {
+		if problems[i].Code == pairOrder { // the order of two files does not prove the order of two requests
+			problems[i].Severity = validate.SeverityInfo
+		}
+	}
+	return shape, problems
 }
+
+const pairOrder = "pair-order"
 
 // compare returns the shape of two halves and the problems between them, with the sides in their pointers.
 func compare(a, b *half) (validate.Shape, validate.Problems) {
@@ -188,7 +198,7 @@ func (c couple) addProblems(to map[*Definition]validate.Problems) {
 
 		// The order has rules of its own, and only the flags and files of commands have local.* configs by choice.
 		byTool := p.Code == "pair-local-unused" && (h.context.Declared || h.context.Resource != "")
-		if p.Code == "pair-order" || byTool || onOneCluster && p.Code != oneCluster {
+		if p.Code == pairOrder || byTool || onOneCluster && p.Code != oneCluster {
 			continue
 		}
 		if h.isInstance() {
