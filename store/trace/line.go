@@ -21,6 +21,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/internal/lib/userinfo"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
+	"github.com/clusterlink-go/clusterlink/store/internal/route"
 )
 
 // Line is a call and its answer. The zero Line is invalid.
@@ -143,43 +144,18 @@ func callOf(d *document) (store.Call, error) {
 	if at := strings.Index(path, "/clusters/"); at > 0 {
 		path = path[at:]
 	}
-	call := store.Call{Body: unraw(d.Body)}
-	var err error
-	if call.Query, err = url.ParseQuery(query); err != nil {
+	values, err := url.ParseQuery(query)
+	if err != nil {
 		return store.Call{}, fmt.Errorf("%s: %w", d.Path, err)
 	}
 	if d.Method == "" || path == "" {
 		return store.Call{}, errors.New("no method or no path")
 	}
-	for i := range routes {
-		if r := &routes[i]; r.Method == d.Method && matches(r, path, &call) {
-			call.Operation = r.Operation
-			break
-		}
-	}
-	return call, nil
-}
 
-func matches(r *link.Route, path string, call *store.Call) bool {
-	want, got := strings.Split(r.Path, "/"), strings.Split(strings.TrimSuffix(path, "/"), "/")
-	if len(want) != len(got) {
-		return false
-	}
-	values := map[string]string{}
-	for i := range want {
-		text, err := url.PathUnescape(got[i])
-		switch {
-		case err != nil:
-			return false
-		case strings.HasPrefix(want[i], "{"):
-			values[want[i]] = text
-		case want[i] != text:
-			return false
-		}
-	}
-	call.Cluster, call.Link = values["{cluster_id}"], values["{link_name}"]
-	call.Config, call.Topic = values["{config_name}"], values["{mirror_topic_name}"]
-	return true
+	m := route.Find(routes, d.Method, path)
+	return store.Call{
+		Operation: m.Operation, Cluster: m.Cluster, Link: m.Link, Config: m.Config, Topic: m.Topic, Query: values, Body: unraw(d.Body),
+	}, nil
 }
 
 // Do handles a call like [store.Cluster.Do].
