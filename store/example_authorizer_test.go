@@ -28,6 +28,7 @@ func (r readers) Authorize(_ context.Context, a store.Action) error {
 
 // Who asks is in the context, from the login to the Authorizer and to those who watch.
 func ExampleAuthorizer() {
+	// A server gets its Cluster from host.New, which takes the same options, and probes the links.
 	cluster, err := store.New("east", memstore.New(nil), &store.Options{Authorizer: readers{"audit": true}})
 	if err != nil {
 		log.Fatal(err)

@@ -15,6 +15,7 @@ import (
 func ExampleCluster_Reseal() {
 	ctx, backend := context.Background(), memstore.New(nil)
 	keys := map[string][]byte{"2026-01": []byte("a key of 32 bytes, from a safe. ")}
+	// A server gets its Cluster from host.New, which takes the same options, and probes the links.
 	cluster, err := store.New("east", backend, &store.Options{Keyring: store.FixedKeys("2026-01", keys)})
 	if err != nil {
 		log.Fatal(err)

@@ -21,6 +21,7 @@ func (send remote) Dial(context.Context, store.Link) (store.Peer, error) {
 
 // Two clusters that exchange only bytes. host.NewPeer encodes the calls, and host.ServePeer answers them.
 func ExamplePeer() {
+	// A server gets its Cluster from host.New, which takes the same options, and probes the links.
 	west, err := store.New("west", memstore.New(nil), nil)
 	if err != nil {
 		log.Fatal(err)

@@ -15,6 +15,7 @@ import (
 // A view of a cluster that stays right: all that is there, and then each change since.
 func ExampleCluster_Watch() {
 	ctx := context.Background()
+	// A server gets its Cluster from host.New, which takes the same options, and probes the links.
 	cluster, err := store.New("east", memstore.New(nil), nil)
 	if err != nil {
 		log.Fatal(err)

@@ -13,7 +13,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/etcdstore"
 )
 
-// Each process opens the same prefix, and has a host name of its own.
+// This tool lists the links. A server passes the same backend and options to New of package store/host, which probes
+// the links. Each of its processes opens the same prefix, and has a name of its own.
 func Example() {
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: strings.Split(os.Getenv("ETCD_ENDPOINTS"), ","),
@@ -37,7 +38,7 @@ func Example() {
 	}
 	keys := store.FixedKeys("key-1", map[string][]byte{"key-1": key})
 
-	cluster, err := store.New("east", backend, &store.Options{Host: "process-1", Keyring: keys})
+	cluster, err := store.New("east", backend, &store.Options{Keyring: keys})
 	if err != nil {
 		log.Fatal(err)
 	}

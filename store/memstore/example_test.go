@@ -14,6 +14,7 @@ func Example() {
 	backend := memstore.New(nil)
 	defer backend.Close()
 
+	// A server gets its Cluster from host.New, which takes the same options, and probes the links.
 	cluster, err := store.New("east", backend, nil)
 	if err != nil {
 		log.Fatal(err)

@@ -18,6 +18,7 @@ func Example() {
 	spans := tracetest.NewSpanRecorder() // a program has an exporter in its place
 	tracer := sdktrace.NewTracerProvider(sdktrace.WithSpanProcessor(spans)).Tracer("links")
 
+	// A server gets its Cluster from host.New, which takes the same options, and probes the links.
 	cluster, err := store.New("east", otel.NewBackend(memstore.New(nil), tracer), &store.Options{Tracer: otel.NewTracer(tracer)})
 	if err != nil {
 		log.Fatal(err)

@@ -11,7 +11,8 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/pgstore"
 )
 
-// Each process opens the same schema, and has a host name of its own.
+// This tool lists the links. A server passes the same backend and options to New of package store/host, which probes
+// the links. Each of its processes opens the same schema, and has a name of its own.
 func Example() {
 	ctx := context.Background()
 	pool, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
@@ -32,7 +33,7 @@ func Example() {
 	}
 	keys := store.FixedKeys("key-1", map[string][]byte{"key-1": key})
 
-	cluster, err := store.New("east", backend, &store.Options{Host: "process-1", Keyring: keys})
+	cluster, err := store.New("east", backend, &store.Options{Keyring: keys})
 	if err != nil {
 		log.Fatal(err)
 	}
