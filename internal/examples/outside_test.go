@@ -14,7 +14,7 @@ import (
 
 const library = "github.com/clusterlink-go/clusterlink"
 
-// What USING.md and SERVER.md tell a reader to copy, and the tests that they and TESTING.md link, must work in a module
+// What USING.md, SERVER.md and LINKS.md tell a reader to copy, and the tests that they and TESTING.md link, must work in a module
 // that can reach neither internal packages nor the repository's files. The quick size compiles them, and the full size
 // runs the tests.
 func TestCopiesWorkInAnOutsideModule(t *testing.T) {
@@ -39,6 +39,12 @@ func TestCopiesWorkInAnOutsideModule(t *testing.T) {
 		page := read(t, "../docs/SERVER.md")
 		names := strings.Replace(find(t, page, `/examples/server/\{(.+)\}`)[0], "memlog", "memlog/*", 1)
 		testOutside(t, append(glob(t, "server", strings.Split(names, ",")), linkedTests(t, page)...))
+	})
+
+	t.Run("service", func(t *testing.T) {
+		page := read(t, "../docs/LINKS.md")
+		names := find(t, page, `/examples/service/\{(.+)\}`)[0]
+		testOutside(t, append(glob(t, "service", strings.Split(names, ",")), linkedTests(t, page)...))
 	})
 }
 
@@ -65,7 +71,7 @@ func testOutside(t *testing.T, files []string) {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{
-		{"mod", "edit", "-replace", library + "=" + checkout},
+		{"mod", "edit", "-replace", library + "=" + checkout, "-replace", library + "/store/boltstore=" + filepath.Join(checkout, "store", "boltstore")},
 		{"test", "-vet=off", "-count=1", "-run=" + testsize.Of("^$", "."), "./..."},
 	} {
 		command := exec.CommandContext(t.Context(), "go", args...)
