@@ -41,7 +41,7 @@ func Example() {
 	// changed:  dr {failed ACTIVE FAILED}
 	// changed:  dr {repaired FAILED ACTIVE}
 	// 400 The server's policy rejects the request: only the on-call engineer may delete a link
-	// changed: on-call dr {delete ACTIVE ABSENT}
+	// changed: oncall dr {delete ACTIVE ABSENT}
 	// dr {create ABSENT ACTIVE}
 	// dr {failed ACTIVE FAILED}
 	// dr {repaired FAILED ACTIVE}
@@ -103,7 +103,7 @@ func failAndRepair(ctx context.Context, west *store.Cluster) error {
 }
 
 func admitLink(_ context.Context, e store.WatchEvent) error {
-	if e.Transition().Event == fsm.EventDeleteLink && e.Actor != "on-call" {
+	if e.Transition().Event == fsm.EventDeleteLink && e.Actor != "oncall" {
 		return errors.New("only the on-call engineer may delete a link")
 	}
 	return nil
@@ -118,7 +118,7 @@ func logChange(_ context.Context, e store.WatchEvent) {
 func deleteLink(ctx context.Context, west *store.Cluster) error {
 	answer := store.APIError(west.DeleteLink(store.WithActor(ctx, "alice"), "dr", nil), link.Edition{})
 	fmt.Println(answer.Status, answer.Body.Message)
-	return west.DeleteLink(store.WithActor(ctx, "on-call"), "dr", nil)
+	return west.DeleteLink(store.WithActor(ctx, "oncall"), "dr", nil)
 }
 
 // follow passes each change after a revision to handle, until ctx is done.

@@ -14,7 +14,7 @@ func Example_linkMachine() {
 	var caller string
 	dr, err := fsm.NewLinkMachine(fsm.HalfState{Health: fsm.Healthy}, fsm.Hooks{
 		Before: func(_ context.Context, t fsm.Transition) error {
-			if t.Event == fsm.EventDeleteLink && caller != "on-call" {
+			if t.Event == fsm.EventDeleteLink && caller != "oncall" {
 				return errors.New("ask the on-call engineer")
 			}
 			return nil
@@ -37,8 +37,8 @@ func Example_linkMachine() {
 	config.Paused = true
 	fire("alice", fsm.EventConfigChange, fsm.LinkObservation{})
 	fire("alice", fsm.EventDeleteLink, fsm.LinkObservation{Force: true})
-	fire("on-call", fsm.EventDeleteLink, fsm.LinkObservation{}) // not Unused: a topic still needs the link
-	fire("on-call", fsm.EventDeleteLink, fsm.LinkObservation{Force: true})
+	fire("oncall", fsm.EventDeleteLink, fsm.LinkObservation{}) // not Unused: a topic still needs the link
+	fire("oncall", fsm.EventDeleteLink, fsm.LinkObservation{Force: true})
 	// Output:
 	// pause ACTIVE -> PAUSED
 	// fsm: hook: before delete in PAUSED refused: ask the on-call engineer
