@@ -174,6 +174,36 @@ func TestQuirks(t *testing.T) {
 	}
 }
 
+func TestTheQuirksOfPlatformChooseItsEdition(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                                      "cloud",
+		"-quirk cloud":                          "cloud",
+		"-quirk own-listener":                   "cloud",
+		"-quirk platform":                       "platform",
+		"-quirk platform -edition cloud":        "cloud",
+		"-edition platform:7.6 -quirk platform": "platform:7.6",
+	} {
+		if s, err := parse(strings.Fields(args), io.Discard); err != nil || s.edition != want {
+			t.Errorf("%q gives %+v, %v; want the edition %s", args, s, err, want)
+		}
+	}
+}
+
+func TestTheQuirksOfPlatformIncludeItsRemoteMode(t *testing.T) {
+	for _, edition := range [][]string{nil, {"-edition", "cloud"}} {
+		_, api, stop := start(t, append(edition, "-empty", "-quirk", "platform")...)
+		body := `{"source_cluster_id":"lkc-west","configs":[{"name":"bootstrap.servers","value":"lkc-west.example.com:9092"}]}`
+		if status, text := get(t, "POST", api+"/clusters/lkc-east/links?link_name=dr", body); status/100 != 2 {
+			t.Error(status, text)
+		}
+		_, text := get(t, "GET", api+"/clusters/lkc-east/links/dr/configs", "")
+		if want := `"remote.link.connection.mode","value":"INBOUND"`; !strings.Contains(text, want) {
+			t.Errorf("with %q, the list of configs lacks %s", edition, want)
+		}
+		stop()
+	}
+}
+
 func TestGreeting(t *testing.T) {
 	greeting, api, stop := start(t, "-clusters", "a=kafka-a:9092,b", "-empty", "-login", "a=u:p", "-token", "T")
 	defer stop()
