@@ -2,6 +2,7 @@ package oncall
 
 import (
 	"os"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -102,22 +103,47 @@ func TestBlocksOfTheGuideHaveNoRemarks(t *testing.T) {
 	}
 }
 
-func TestTheReaderCanCancelEachScript(t *testing.T) {
-	// After Ctrl-C, less fails only if it has the flag -K.
-	const interruptedLess = `less() { echo shown; [ "$1" != -K ]; }` + "\n"
-	p, g := withKafkaLogs(t), readBlocks(t)
-	cancelThenRun := func(block string) {
-		t.Helper()
-		stdout, stderr, code := p.sh(interruptedLess + "sh() { echo run; }\n" + block)
-		if code == 0 || stdout != "shown\n" {
-			t.Fatalf("%s\nprints %q with exit code %d, want only the script shown; %s", block, stdout, code, stderr)
-		}
-		p.must(block)
-		p.control("settle")
-	}
+func TestOnlyATypedWordRunsAScript(t *testing.T) {
+	const (
+		quitLess = `less() { :; }`
+		// After Ctrl-C, less fails only if it has the flag -K.
+		interruptedLess = `less() { [ "$1" != -K ]; }`
+		failingPlan     = quitLess + "\nlinkctl() { false; }"
+	)
+	asWritten := readBlocksWith(t, func(block string) string { return block })
 
-	cancelThenRun(g.failover)
-	p.must(g.count)
-	cancelThenRun(g.restore)
-	cancelThenRun(g.reverse)
+	for _, shell := range []string{"bash", "zsh"} {
+		t.Run(shell, func(t *testing.T) {
+			if _, err := exec.LookPath(shell); err != nil && os.Getenv("CI") == "" {
+				t.Skip(err)
+			}
+			p := withKafkaLogs(t)
+			// play runs a block whose reader types a text. An earlier block has left its answer behind.
+			play := func(block, functions, typed string) (output string, code int) {
+				p.write("block", "word=yes\n"+functions+strings.TrimPrefix(block, "set -e"))
+				p.write("typed", typed)
+				stdout, stderr, code := p.sh(shell + " block < typed")
+				return stdout + stderr, code
+			}
+			backOutThenRun := func(block string) {
+				t.Helper()
+				for _, c := range []struct{ functions, typed string }{
+					{quitLess, ""}, {quitLess, "\nyes\n"}, {quitLess, "q\n"}, {quitLess, "y\n"}, {interruptedLess, "yes\n"}, {failingPlan, "yes\n"},
+				} {
+					if output, code := play(block, c.functions+"\nsh() { echo STARTED; }", c.typed); code == 0 || strings.Contains(output, "STARTED") {
+						t.Fatalf("%s\nwith %s and the answer %q has the exit code %d, want no script run:\n%s", block, c.functions, c.typed, code, output)
+					}
+				}
+				if output, code := play(block, quitLess, "yes\n"); code != 0 || !strings.Contains(output, "Done") {
+					t.Fatalf("%s\nwith the answer yes has the exit code %d:\n%s", block, code, output)
+				}
+				p.control("settle")
+			}
+
+			backOutThenRun(asWritten.failover)
+			p.must(asWritten.count)
+			backOutThenRun(asWritten.restore)
+			backOutThenRun(asWritten.reverse)
+		})
+	}
 }

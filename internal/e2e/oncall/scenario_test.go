@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -14,14 +15,23 @@ import (
 // guide has the blocks of commands of the outage guide. Each stops at its first error.
 type guide struct{ failover, count, restore, watch, reverse string }
 
+// question matches the commands by which a block asks before it runs its script.
+var question = regexp.MustCompile(`printf 'Type yes[^']*' && read -r word`)
+
+// readBlocks returns the blocks for a reader who answers each question with yes.
 func readBlocks(t *testing.T) guide {
+	t.Helper()
+	return readBlocksWith(t, func(block string) string { return question.ReplaceAllString(block, "word=yes") })
+}
+
+func readBlocksWith(t *testing.T, edit func(block string) string) guide {
 	t.Helper()
 	withConfluent, _, _ := strings.Cut(readGuide(t), "\n## On your own server") // the tutorial's server tests the rest
 	blocks := strings.Split(withConfluent, "```")
 	if len(blocks) != 11 {
 		t.Fatalf("the manual has %d blocks of commands about outages, want 5", len(blocks)/2)
 	}
-	block := func(i int) string { return "set -e" + strings.TrimPrefix(blocks[i], "sh") }
+	block := func(i int) string { return "set -e" + edit(strings.TrimPrefix(blocks[i], "sh")) }
 	return guide{block(1), block(3), block(5), block(7), block(9)}
 }
 
