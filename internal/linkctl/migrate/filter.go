@@ -128,6 +128,8 @@ type selection struct {
 	included, excluded []filter
 	// onInclude and onExclude are the differences from each list, as clauses.
 	onInclude, onExclude []string
+	// emptiedBy is the number of the last clause of onExclude by which included names were dropped, from 1, or 0.
+	emptiedBy int
 	// dotted counts the exclusions with bare dots that were compared with the included names.
 	dotted int
 }
@@ -136,8 +138,8 @@ type selection struct {
 const maxInexact = 100
 
 // newSelection converts the lists. Apart from internal topics and bare dots, the filters match no name that the
-// lists don't select.
-func newSelection(includes, excludes []string) *selection {
+// lists don't select. what is topics or groups.
+func newSelection(what string, includes, excludes []string) *selection {
 	s := &selection{}
 	for _, expression := range includes {
 		f, ok := asFilter(expression)
@@ -149,6 +151,8 @@ func newSelection(includes, excludes []string) *selection {
 		s.included = append(s.included, f)
 		s.onInclude = appendDotRemark(s.onInclude, expression)
 	}
+
+	hadIncludes := len(s.included) > 0
 
 	inexact := 0
 	for _, expression := range excludes {
@@ -168,7 +172,42 @@ func newSelection(includes, excludes []string) *selection {
 		}
 		s.excludeWithoutFilter(expression)
 	}
+
+	if what == "topics" && hadIncludes && s.isEmpty() {
+		s.remarkEmpty()
+	}
 	return s
+}
+
+// remarkEmpty says that the exclusions leave no topic, in the remark about the exclusion that is the cause, if there is one.
+func (s *selection) remarkEmpty() {
+	const remark = "the exclusions leave no topic, and the link copies none"
+	if s.emptiedBy == 0 {
+		s.onExclude = append(s.onExclude, remark)
+		return
+	}
+	s.onExclude[s.emptiedBy-1] += ", because now " + remark
+}
+
+// isEmpty reports whether the exclusions leave no name.
+func (s *selection) isEmpty() bool {
+	skips := s.skips()
+	return s.filters() == nil || !slices.ContainsFunc(s.included, func(f filter) bool { return !skips(f) })
+}
+
+// skips returns a function that reports whether one exclusion of a name or a prefix has all names of a filter.
+func (s *selection) skips() func(filter) bool {
+	skipped := map[filter]bool{}
+	for _, f := range s.excluded {
+		skipped[f] = true
+	}
+	return func(f filter) bool {
+		isSkipped := f.isOneName() && skipped[filter{f.Name, literal, exclude}]
+		for n := range min(len(f.Name), link.MaxTopicLength) {
+			isSkipped = isSkipped || skipped[filter{f.Name[:n+1], prefixed, exclude}]
+		}
+		return isSkipped
+	}
 }
 
 const noFilter = "a link's filters match only whole names and prefixes, so "
@@ -199,7 +238,7 @@ func (s *selection) excludeByDots(expression string, exclusion filter) {
 func (s *selection) excludeWithoutFilter(expression string) {
 	pattern, err := regexp.Compile(expression)
 	if err != nil { // Java has more syntax than Go
-		s.dropAll("the expression " + expression + " can't be evaluated")
+		s.dropAll("the expression " + expression + " can't be evaluated, because it is not in the syntax of Go (RE2)")
 		return
 	}
 	pattern.Longest()
@@ -218,6 +257,7 @@ func (s *selection) excludeWithoutFilter(expression string) {
 	default:
 		s.included = slices.DeleteFunc(s.included, overlaps)
 		s.onExclude = append(s.onExclude, noFilter+"it can't skip "+expression+", and includes only whole names; add the names that it should copy")
+		s.emptiedBy = len(s.onExclude)
 	}
 }
 
@@ -225,6 +265,7 @@ func (s *selection) excludeWithoutFilter(expression string) {
 func (s *selection) dropAll(reason string) {
 	if len(s.included) > 0 {
 		s.onExclude = append(s.onExclude, reason+", so the link selects nothing; add the names that it should copy")
+		s.emptiedBy = len(s.onExclude)
 	}
 	s.included = nil
 }
@@ -239,20 +280,12 @@ func (s *selection) filters() []filter {
 
 // names returns the selected names. ok is false if a filter includes more than one name.
 func (s *selection) names() (names []string, ok bool) {
-	skipped := map[filter]bool{}
-	for _, f := range s.excluded {
-		skipped[f] = true
-	}
-
+	skips := s.skips()
 	for _, f := range s.included {
 		if !f.isOneName() {
 			return nil, false
 		}
-		isSkipped := skipped[filter{f.Name, literal, exclude}]
-		for n := range min(len(f.Name), link.MaxTopicLength) {
-			isSkipped = isSkipped || skipped[filter{f.Name[:n+1], prefixed, exclude}]
-		}
-		if !isSkipped {
+		if !skips(f) {
 			names = append(names, f.Name)
 		}
 	}

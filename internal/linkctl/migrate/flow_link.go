@@ -17,7 +17,7 @@ func (f *flow) toLink() {
 	}
 
 	list, excluded := f.includeList("topics", "topic.filter.class"), f.excludeList("topics")
-	topics := f.selection(list, excluded, excludedTopics(excluded))
+	topics := f.selection("topics", list, excluded, excludedTopics(excluded))
 	if filters := topics.filters(); filters != nil {
 		f.set("auto.create.mirror.topics.enable", "true")
 		f.set("auto.create.mirror.topics.filters", listJSON("topicFilters", filters))
@@ -33,9 +33,10 @@ func (f *flow) toLink() {
 	f.aclsToLink(topics, prefix, excludedTopics(excluded))
 }
 
-// selection converts an include list and the expressions of an exclude list, and notes the differences.
-func (f *flow) selection(list, excluded setting, excludes []string) *selection {
-	s := newSelection(expressions(list.value), excludes)
+// selection converts an include list and the expressions of an exclude list, and notes the differences. what
+// is topics or groups.
+func (f *flow) selection(what string, list, excluded setting, excludes []string) *selection {
+	s := newSelection(what, expressions(list.value), excludes)
 	for _, remark := range withoutSecret(list.value, s.onInclude...) {
 		f.note(list, remark)
 	}
@@ -52,7 +53,7 @@ func (f *flow) groupsToLink() {
 	}
 
 	list, excluded := f.includeList("groups", "group.filter.class"), f.excludeList("groups")
-	if filters := f.selection(list, excluded, expressions(excluded.value)).filters(); filters != nil {
+	if filters := f.selection("groups", list, excluded, expressions(excluded.value)).filters(); filters != nil {
 		f.set("consumer.offset.sync.enable", "true")
 		f.set("consumer.offset.group.filters", listJSON("groupFilters", filters))
 		f.interval("sync.group.offsets.interval.seconds", "consumer.offset.sync.ms")

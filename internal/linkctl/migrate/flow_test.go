@@ -123,7 +123,13 @@ func TestFlowToLink(t *testing.T) {
 		{"expression excludes a name", exactFlow + "topics=orders,pay-secret\ntopics.exclude=.*-secret", outcome{configs: topics("+orders", "-__*")}},
 		{"expression excludes from a prefix", exactFlow + "topics=orders,pay.*\ntopics.exclude=.*-secret", outcome{topics("+orders", "-__*"), []string{inexact + "can't skip .*-secret"}}},
 		{"expression with a prefix", exactFlow + "topics=pay.*\ntopics.exclude=pay-[0-9]+", outcome{topics("+pay*", "-pay-*", "-__*"), []string{inexact + "skips all names that begin with pay-"}}},
-		{"expression of Java", exactFlow + "topics.exclude=(?!keep).*", outcome{off(topicFilters), []string{"topics.exclude: the expression (?!keep).* can't be evaluated"}}},
+		{"expression of Java", exactFlow + "topics.exclude=(?!keep).*", outcome{off(topicFilters), []string{"topics.exclude: the expression (?!keep).* can't be evaluated, because it is not in the syntax of Go"}}},
+		{"expression that leaves no topic", exactFlow + "topics=.*\ntopics.exclude=.*connect.*", outcome{off(topicFilters), []string{
+			inexact + "can't skip .*connect.*, and includes only whole names; add the names that it should copy, because now the exclusions leave no topic",
+		}}},
+		{"exclusion of everything", exactFlow + "topics.exclude=.*", outcome{off(topicFilters), []string{"topics.exclude: the exclusions leave no topic"}}},
+		{"exclusion of the only name", exactFlow + "topics.exclude=.*ers", outcome{off(topicFilters), []string{"topics.exclude: the exclusions leave no topic"}}},
+		{"exclusion of the only prefix", exactFlow + "topics=pay-.*\ntopics.exclude=pay.*", outcome{notes: []string{"topics.exclude: the exclusions leave no topic"}}},
 		{"anchors and escapes", exactFlow + `topics=^a\\-b$`, outcome{configs: topics("+a-b", "-__*")}},
 		{"bare dot that excludes a name", exactFlow + "topics=orders,hr-pay\ntopics.exclude=hr.pay", outcome{topics("+orders", "-hr.pay", "-__*"), []string{"topics.exclude: a dot in hr.pay"}}},
 		{"bare dot", exactFlow + "topics=shop.eu", outcome{topics("+shop.eu", "-__*"), []string{"topics: a dot in shop.eu"}}},
@@ -132,6 +138,7 @@ func TestFlowToLink(t *testing.T) {
 		{"transformation", exactFlow + "a->b.transforms=mask", outcome{notes: []string{"a->b.transforms: a link copies records unchanged"}}},
 		{"isolation", exactFlow + "a.consumer.isolation.level=read_committed", outcome{notes: []string{"a.consumer.isolation.level: a link copies all records"}}},
 		{"other address of the target", exactFlow + "a->b.producer.bootstrap.servers=c:1", outcome{notes: []string{"a->b.producer.bootstrap.servers: a link runs on its target"}}},
+		{"flow with a comment", exactFlow + "b->a.enabled=true # standby", outcome{notes: []string{"b->a.enabled: the value is neither true nor false"}}},
 		{"flow that is off", exactFlow + "b->a.topics=x", outcome{notes: []string{"b->a.topics: the flow is not enabled"}}},
 		{"password on its own line", exactFlow + "Xk7Qp2Lm9Zr4Tw8Vb", outcome{notes: []string{"a setting: unknown setting"}}},
 	} {

@@ -53,7 +53,7 @@ func MirrorToLink(item *reader.Item) (reader.Item, []Note) {
 // listsToFilters converts the lists for topics or groups, and notes the differences.
 func (c *conversion) listsToFilters(what, includes string) []filter {
 	excludes := c.take(what + ".exclude")
-	s := newSelection(expressions(includes), expressions(excludes))
+	s := newSelection(what, expressions(includes), expressions(excludes))
 	for _, remark := range withoutSecret(includes, s.onInclude...) {
 		c.note(what+".include", remark)
 	}

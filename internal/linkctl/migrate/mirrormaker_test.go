@@ -195,6 +195,8 @@ func TestWhyNothingIsConverted(t *testing.T) {
 		"a connector in a comment": {"# connector.class=MirrorSourceConnector\ntopics=bills\n", "set SOURCE->TARGET.enabled"},
 		"no flow":                  {"clusters=oslo,riga\nconnector.class=MirrorSourceConnector\n", "set SOURCE->TARGET.enabled"},
 		"quotes around true":       {"clusters=oslo,riga\noslo->riga.enabled=\"true\"\n", "remove the quotes in the value of oslo->riga.enabled"},
+		"a comment after true":     {"clusters=oslo,riga\noslo->riga.enabled=true # it's on\n", "oslo->riga.enabled: the value is neither true nor false, so it enables no flow; move the comment"},
+		"yes for all flows":        {"clusters=oslo,riga\nenabled=yes\n", "enabled: the value is neither true nor false, so it enables no flow; set it"},
 		"quotes around clusters":   {"clusters='oslo,riga'\noslo->riga.enabled=true\n", "remove the quotes in the value of clusters"},
 		"an alias is not listed":   {"clusters=oslo\noslo->riga.enabled=true\n", "clusters does not name riga"},
 	} {
