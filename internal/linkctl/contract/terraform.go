@@ -212,5 +212,13 @@ func PlainLogin(key, secret string) string {
 	return PlainModule + ` required username="` + key + `" password="` + secret + `";`
 }
 
+// SecretOfPlainLogin returns the secret of a login that has the form of [PlainLogin].
+func SecretOfPlainLogin(login string) (secret string, ok bool) {
+	rest, hasModule := strings.CutPrefix(login, PlainModule+` required username="`)
+	rest, hasEnd := strings.CutSuffix(rest, `";`)
+	_, secret, hasPassword := strings.Cut(rest, `" password="`)
+	return secret, hasModule && hasEnd && hasPassword
+}
+
 // SameMeaning ends the description of a difference by which a tool only spells a definition in its own way.
 const SameMeaning = "; the meaning stays the same"

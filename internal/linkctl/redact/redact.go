@@ -20,14 +20,16 @@ import (
 
 // Text has for each byte of a text whether it may be shown. Its contents belong to the caller of [New].
 type Text struct {
-	data  []byte
-	shown []visibility
+	data    []byte
+	shown   []visibility
+	unended []unendedSecret
 }
 
 // New returns a text of which signs, known names and the values of plain fields and flags are shown.
 func New(data []byte) *Text {
-	t := &Text{data, make([]visibility, len(data))}
+	t := &Text{data: data, shown: make([]visibility, len(data))}
 	t.words()
+	t.hideQuotedSecrets()
 	return t
 }
 
@@ -149,7 +151,7 @@ func (t *Text) Config(name, value string, nameAt, valueAt link.Offset) {
 	if secrecyOf(name) >= plainKey {
 		t.Show(valueAt, value, name)
 	} else if from := t.begin(valueAt); from >= 0 {
-		t.set(from, max(t.end(from, value)-from, 0), secretByte)
+		t.hideSecret(from, value)
 	}
 }
 
@@ -167,9 +169,9 @@ func (t *Text) configName(at link.Offset, name string) {
 		return
 	}
 	from = t.end(from, key)
-	end := t.end(from, rest)
-	if end < 0 { // it has an escape such as \n
-		end = from + wordEnd(t.data[from:], "\"\n")
+	end, unmatched := match(t.data, from, rest)
+	if unmatched != "" {
+		t.unended = append(t.unended, unendedSecret{end, 1})
 	}
 	if end > from {
 		t.set(from+1, end-from-1, secretByte) // the separator stays
@@ -225,6 +227,7 @@ var manySigns = regexp.MustCompile(`[+/]{8,}`)
 
 // Spans returns the start and the end of each part that may be shown, in order.
 func (t *Text) Spans() (list [][2]int) {
+	t.hideUnended()
 	for _, m := range append(manySigns.FindAllIndex(t.data, -1), chars.Base64Words(string(t.data))...) {
 		t.set(m[0], m[1]-m[0], hiddenByte)
 	}

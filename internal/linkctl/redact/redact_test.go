@@ -47,3 +47,59 @@ func TestPlaces(t *testing.T) {
 		t.Errorf("shown as %s, want %s", got, want)
 	}
 }
+
+func TestASecretEndsWhereItsEscapesDo(t *testing.T) {
+	for _, c := range []struct{ name, text, value, want string }{
+		{"JSON", `"a\n\u0026$b" link.mode`, "a\n&$b", `"_" link.mode`},
+		{"an escaped u at the end", `"&\u0075" link.mode`, "&u", `"_" link.mode`},
+		{"a backslash at the end", `"&\\" link.mode`, `&\`, `"_" link.mode`},
+		{"an apostrophe of YAML", `'&''(' link.mode`, "&'(", `'_' link.mode`},
+		{"a block of YAML", "|\n  &(\n  true\nlink.mode", "&(\ntrue\n", "|\n  _\nlink.mode"},
+		{"an unknown escape", "\"a\\cA&$b\" link.mode\nlink.mode", "a\x01&$b", "\"_\nlink.mode"},
+		{"an unknown escape in a continued line", "a\\cA\\\n &$b\nlink.mode", "a\x01&$b", "_\n_\nlink.mode"},
+		{"an unknown part in a block", "<<EOT\n&${a}\n$b\nlink.mode", "&x\n$b", "_\n_\nlink.mode"},
+		{"a variable", `"$PASSWORD" link.mode`, "a&b", `"$PASSWORD" link.mode`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			text := New([]byte(c.text))
+			text.Config("ssl.key.password", c.value, -1, link.OffsetAt(0))
+			if got := text.String(); got != c.want {
+				t.Errorf("%q is shown as %q, want %q", c.text, got, c.want)
+			}
+		})
+	}
+}
+
+func TestAQuotedSecretIsHiddenWithoutAReader(t *testing.T) {
+	for text, want := range map[string]string{
+		`ssl.key.password: "a\"&$b" link.mode`:    `ssl.key.password: "_" link.mode`,
+		`ssl.key.password: 'a''&$b' link.mode`:    `ssl.key.password: '_' link.mode`,
+		`ssl.key.password='a'\''&$b' link.mode`:   `ssl.key.password='_' link.mode`,
+		`ssl.key.password=\"a\\\"&$b\" link.mode`: `ssl.key.password=\"_\" link.mode`,
+		`ssl.key.password="$PASSWORD" link.mode`:  `ssl.key.password="$PASSWORD" link.mode`,
+		"ssl.key.password=\"a&$b true\nlink.mode": "ssl.key.password=\"_\nlink.mode",
+		`curl -u "$KEY:$SECRET"`:                  `curl -u "$KEY:$SECRET"`,
+		`ssl.key.password = "$Wm4"`:               `ssl.key.password = "_"`,
+		`curl -u "a:&$b" link.mode`:               `curl -u "_" link.mode`,
+	} {
+		if got := New([]byte(text)).String(); got != want {
+			t.Errorf("%q is shown as %q, want %q", text, got, want)
+		}
+	}
+}
+
+func FuzzConfig(f *testing.F) {
+	f.Add(`password="a\ud83d\udd11\x6\101'\''"`, "a\U0001F511\x06A'", 9)
+	f.Fuzz(func(t *testing.T, data, value string, at int) {
+		text := New([]byte(data))
+		at = max(at, 0) % (len(data) + 1)
+		text.Config("ssl.key.password", value, -1, link.OffsetAt(at))
+		from := text.begin(link.OffsetAt(at))
+		isVerbatim := from >= 0 && value != "" && bytes.HasPrefix(text.data[from:], []byte(value))
+		for _, span := range text.Spans() {
+			if isVerbatim && span[0] < from+len(value) && span[1] > from {
+				t.Fatalf("%q is shown as %q, with a part of the secret %q", data, text, value)
+			}
+		}
+	})
+}
