@@ -275,7 +275,7 @@ func TestWarningChangesNoExitCode(t *testing.T) {
 		resource string
 		ofDoctor int
 	}{
-		"steps":         {aclResource, exitInvalid},
+		"steps":         {same + "  configs: {acl.sync.ms: \"9000\"}\n", exitInvalid},
 		"nothing to do": {same, exitOK},
 		"only a check":  {same + "  mirrorTopics: [{name: old, state: PAUSE}]\n", exitOK},
 	} {

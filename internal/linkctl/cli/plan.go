@@ -32,9 +32,9 @@ GOAL is writable (producers may write to the local topic), mirror (the local top
 ACTIVE mirror), source (the local topic is writable, and the peer is an ACTIVE mirror of
 it), gone, or a status for the local topic, such as STOPPED.
 
-The exit code is 0 if the plan has no error. It is 1 if no steps lead to the goal, a count or your consent is missing, or a
-definition is invalid or was only partly read, and 2 for a usage error or a file that can't be read. A script exits with
-0 only if all that was selected has reached the goal, or was counted.
+The exit code is 0 if the plan has no error. It is 1 if no steps lead to the goal, a count or your consent is missing, a
+definition is invalid or was only partly read, or an ACL sync must stay off. It is 2 for a usage error or a file that can't
+be read. A script exits with 0 only if all that was selected has reached the goal, or was counted.
 
 Failbacks, the forms of FROM, and every check that a script makes:
   ` + homepage + `/blob/main/link/cmd/linkctl/PLAN.md

@@ -113,6 +113,9 @@ Comparing definitions with existing links:
     that a patch among the passed files names. The exit code is 1.
   - Nothing is searched. What other overlays, -var-file or an unknown command might add
     gets one warning, which changes no exit code. Pass the finished definition to be sure.
+  - No step turns the ACL sync of a link on while one of its mirror topics is not listed as
+    ACTIVE, as after a failover. Its other changes stay, and the exit code is 1. A new link
+    with that sync gets a warning.
   - A config or status in Terraform's ignore_changes gets no step if its link or topic exists.
   - A link or mirror topic that a script creates under a condition gets its steps, and a
     warning. There is no warning if the condition is an earlier exit. Each target of a

@@ -240,6 +240,22 @@ func (s site) listConfigs(linkName string) string {
 	return confluent("link configuration list", names{linkName}, s.flags()+" -o json")
 }
 
+// setConfigs returns the command that changes a link. configs is the flag that has the configs or their file.
+func (s site) setConfigs(linkName, configs string) string {
+	if s.platform {
+		return "kafka-configs" + s.flags() + " --alter" + flag("--cluster-link", linkName) + configs
+	}
+	return confluent("link configuration update", names{linkName}, configs+s.flags())
+}
+
+// configFileFlag returns the flag of [site.setConfigs] for a file.
+func (s site) configFileFlag() string {
+	if s.platform {
+		return "--add-config-file"
+	}
+	return "--config"
+}
+
 // listTransitionErrors returns the command that shows why a mirror topic stays pending.
 func listTransitionErrors(topic, linkName, cluster string) string {
 	flags := flag("--link", linkName)
@@ -297,9 +313,9 @@ func (s *Step) configCommands() (writes []string, command string) {
 	case s.kind == createLink:
 		command = confluent("link create", names{s.Link}, s.remote.flag(at)+configs("--config", "--config")+at.flags())
 	case s.kind == setConfigs && at.platform:
-		command = "kafka-configs" + at.flags() + " --alter" + flag("--cluster-link", s.Link) + configs("--add-config", "--add-config-file")
+		command = at.setConfigs(s.Link, configs("--add-config", at.configFileFlag()))
 	case s.kind == setConfigs:
-		command = confluent("link configuration update", names{s.Link}, configs("--config", "--config")+at.flags())
+		command = at.setConfigs(s.Link, configs("--config", at.configFileFlag()))
 	case at.platform:
 		command = "kafka-mirrors" + at.flags() + " --create" + flag("--mirror-topic", s.Topic) + s.mirrorFlags() + configs("", "--config-file")
 	default:

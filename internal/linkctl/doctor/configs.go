@@ -72,6 +72,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 	whole := validate.Compare(existing, defined.Request, nil)
 	resets := slices.Concat(whole.Reset, whole.Fixed, withheldResets(defined, whole))
 	p.reportUnwanted(item, existing, slices.DeleteFunc(resets, isWanted))
+	changes = p.keepACLSyncOff(item, existing, changes)
 	if !p.checkChanges(item, d, changes) {
 		return false
 	}
@@ -422,6 +423,7 @@ func (p *planner) planCreation(item *reader.Item) bool {
 	p.steps = append(p.steps, step)
 	p.reportMissingSettings(item)
 	p.warnOfLateInbound(item)
+	p.warnOfACLSync(item)
 	if item.Context().Planned && connectsWithoutLogin(item.Request) {
 		p.add(codeNotApplied, validate.SeverityWarning, item.Name, "",
 			"the link is created without a login: its resource has no credentials, and the input does not show whether its provider uses OAuth",

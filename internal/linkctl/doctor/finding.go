@@ -87,6 +87,8 @@ const (
 	codeNoWay           link.Code = "plan-has-no-way"
 	codeBrokenHalf      link.Code = "plan-has-broken-half"
 	codeLateInbound     link.Code = "plan-inbound-comes-second"
+	codeACLSyncStaysOff link.Code = "plan-keeps-acl-sync-off"
+	codeStartsACLSync   link.Code = "plan-starts-acl-sync"
 	codeLosesRecords    link.Code = "plan-loses-records"
 	codeFailoverUnasked link.Code = "plan-failover-not-asked"
 	codeUnscriptable    link.Code = "plan-name-breaks-script"
@@ -133,6 +135,8 @@ var findingCodes = []Code{
 	{string(codeNoWay), ofFinding, "no allowed steps lead to the goal", "Remove the obstacle in the hint, or choose another goal.", ownRule},
 	{string(codeBrokenHalf), ofFinding, "a topic is not reversed, because the half on the other cluster is paused, unavailable or failed", "Resume or repair that half, list both clusters, and plan again.", "KCP2 linkhealth_e2e_test.go"},
 	{string(codeLateInbound), ofFinding, "a plan creates an INBOUND half, although its OUTBOUND half exists", cureLateInbound, ownRule},
+	{string(codeACLSyncStaysOff), ofFinding, "a plan does not turn the ACL sync of a link on, because a mirror topic is not listed as ACTIVE, so production may run on the listed cluster", "If clients run on that cluster, set acl.sync.enable=false in the definition. If the other cluster has the right ACLs, set acl.sync.enable and acl.filters manually.", ownRule},
+	{string(codeStartsACLSync), ofFinding, "a plan creates a link whose ACL sync replaces ACLs of the listed cluster", "If clients run on that cluster, as after a failover, set acl.sync.enable=false in the definition.", ownRule},
 	{string(codeLosesRecords), ofFinding, "the way to the goal deletes records", "Count them with the dry run, save them, and add --accept-loss.", "OAS 12160"},
 	{string(codeFailoverUnasked), ofFinding, "only a failover makes a topic writable now, and nobody has asked for one", "To fail over, add --unreachable=LINK. To wait for the link and promote, add --no-failover.", ownRule},
 	{string(codeUnscriptable), ofFinding, "a script could not find the name of a link in the output of its tool", cureUnscriptable, ownRule},

@@ -1,6 +1,8 @@
 package doctor
 
 import (
+	"cmp"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 )
@@ -118,6 +120,9 @@ type site struct {
 	// for that cluster, and environment is only a default.
 	otherOf string
 }
+
+// inMessage returns the listed cluster as a message names it.
+func (s site) inMessage() string { return cmp.Or(hideInName(s.cluster), "the listed cluster") }
 
 // config is a config with its value, or with the variable that has it.
 type config struct {

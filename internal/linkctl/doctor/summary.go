@@ -51,7 +51,7 @@ func newSummary(all []*group, findings []Finding) *summary {
 			leftOut = append(leftOut, f)
 		case slices.Contains(incomplete, f.Code), f.Topic != "" && (f.Code == codeNotDefined || f.Code == codeInvalid):
 			remarks = append(remarks, f)
-		case f.Code == codeDamaged, f.Code == codeSourceAnswers, f.Code == codeNotApplied, f.Code == codeNextPage, f.Code == codeLateInbound:
+		case slices.Contains(warnedOf, f.Code):
 			warnings = append(warnings, f)
 		}
 	}
@@ -78,6 +78,9 @@ func (s *summary) withChecks() []*group {
 	}
 	return all
 }
+
+// warnedOf has the codes of the findings that a script repeats as warnings.
+var warnedOf = []link.Code{codeDamaged, codeSourceAnswers, codeNotApplied, codeNextPage, codeLateInbound, codeStartsACLSync}
 
 // incomplete has the codes of findings which say that something was not planned. As a warning or an error, such a
 // finding makes the script fail; as an info, it is only a remark.

@@ -10,7 +10,7 @@ import (
 
 // filterOf has the configs that enable a sync, each with the config that has its filters.
 var filterOf = [][2]string{
-	{"acl.sync.enable", "acl.filters"},
+	{aclSyncKey, aclFiltersKey},
 	{"consumer.offset.sync.enable", "consumer.offset.group.filters"},
 	{"auto.create.mirror.topics.enable", "auto.create.mirror.topics.filters"},
 }
