@@ -80,6 +80,7 @@ func TestAQuotedSecretIsHiddenWithoutAReader(t *testing.T) {
 		"ssl.key.password=\"a&$b true\nlink.mode": "ssl.key.password=\"_\nlink.mode",
 		`curl -u "$KEY:$SECRET"`:                  `curl -u "$KEY:$SECRET"`,
 		`ssl.key.password = "$Wm4"`:               `ssl.key.password = "_"`,
+		`curl -u a:\&\$b\ true link.mode`:         `curl -u _ link.mode`,
 		`curl -u "a:&$b" link.mode`:               `curl -u "_" link.mode`,
 	} {
 		if got := New([]byte(text)).String(); got != want {

@@ -102,9 +102,10 @@ func (t *Text) hideUnended() {
 }
 
 // beforeQuotedSecret matches the name of a secret up to the opening quote of its value, which may be escaped. The name is
-// a key, a flag, or that of a config in JSON.
+// a key, a flag, or that of a config in JSON. The last group is a whole value that has backslashes in place of quotes.
 var beforeQuotedSecret = regexp.MustCompile(`(?i)(?:` + userinfo.SecretNamePattern() +
-	`(?:\\*["'])?(?:\s*,\s*\\*"value\\*")?[ \t]*[:=][ \t]*(?:\w+\()?|(?:--[\w-]*(?:secret|password|token)|--user|\s-u)[ \t]+)\$?(\\*)(["'])`)
+	`(?:\\*["'])?(?:\s*,\s*\\*"value\\*")?[ \t]*[:=][ \t]*(?:\w+\()?|(?:--[\w-]*(?:secret|password|token)|--user|\s-u)[ \t]+)` +
+	`(?:\$?(\\*)(["'])|((?:[^\s"'\\]*\\[^\r\n])+[^\s"'\\]*))`)
 
 // hideQuotedSecrets hides the quoted values of secrets that no reader may report: those of a damaged file, of an overridden
 // config, or of another command.
@@ -114,6 +115,12 @@ func (t *Text) hideQuotedSecrets() {
 		if m == nil {
 			return
 		}
+		if m[6] >= 0 {
+			t.set(at+m[6], m[7]-m[6], hiddenByte)
+			at += m[1]
+			continue
+		}
+
 		from, backslashes, quote := at+m[1], m[3]-m[2], t.data[at+m[4]]
 		at = from + closingQuote(t.data[from:], backslashes, quote)
 		value := string(t.data[from:at])
