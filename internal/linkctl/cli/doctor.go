@@ -58,13 +58,9 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 		}
 		w.findings = append(doctor.Examine(w.from), w.findings...)
 		for i := range w.findings {
-			if f := &w.findings[i]; flagOfPlan.MatchString(f.Cure) && !strings.Contains(f.Cure, "linkctl plan") {
-				f.Cure += " Use linkctl plan for that."
-			}
-		}
-		if !slices.Contains(files, lint.StdinName) {
-			for i := range w.findings {
-				w.findings[i].Cure = strings.Replace(w.findings[i].Cure, " --format commands FILE", " --format commands "+shellWords(files), 1)
+			w.findings[i].ReferToPlan()
+			if !slices.Contains(files, lint.StdinName) {
+				w.findings[i].NameListings(shellWords(files))
 			}
 		}
 		if *format == formatJSON {
@@ -78,9 +74,6 @@ func runDoctor(e *env, fs *flag.FlagSet) action {
 		return max(w.exitCode(), invalidIf(len(w.steps) > 0))
 	}
 }
-
-// flagOfPlan matches the advice to use a flag that doctor lacks, in a hint that it shares with plan.
-var flagOfPlan = regexp.MustCompile(`\b(?:with|add) --(?:other|accept-loss|unreachable|topic)\b`)
 
 func (w *way) text() string {
 	var b strings.Builder

@@ -111,7 +111,7 @@ func (x *examiner) planCommand(linkName string) string {
 	if x.l.LocalCluster != "" {
 		command += flag("--cluster", x.l.LocalCluster)
 	}
-	return command + " --goal writable --unreachable --format commands FILE"
+	return command + " --goal writable --unreachable" + scriptFlag + anyListing
 }
 
 // ownMistakes are the errors that the link's own configs cause. Their hint offers no failover: the other cluster is

@@ -1,7 +1,9 @@
 package doctor
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -21,6 +23,27 @@ type Finding struct {
 	Cure string `json:"cure,omitempty"`
 	// Code is the stable name of its kind, one of [FindingCodes].
 	Code link.Code `json:"code,omitempty"`
+}
+
+// flagOfPlan matches the advice to use a flag that the command doctor lacks, in a hint that it shares with plan.
+var flagOfPlan = regexp.MustCompile(`\b(?:with|add) --(?:other|accept-loss|unreachable|topic)\b`)
+
+// ReferToPlan completes a hint that names a flag of the command plan, for the user of another command.
+func (f *Finding) ReferToPlan() {
+	if flagOfPlan.MatchString(f.Cure) && !strings.Contains(f.Cure, "linkctl plan") {
+		f.Cure += " Use linkctl plan for that."
+	}
+}
+
+// The end of the command plan in a hint.
+const (
+	scriptFlag = " --format commands "
+	anyListing = "FILE"
+)
+
+// NameListings puts the files of the listings, as words of a shell, into the command plan in a hint.
+func (f *Finding) NameListings(files string) {
+	f.Cure = strings.Replace(f.Cure, scriptFlag+anyListing, scriptFlag+files, 1)
 }
 
 type findings []Finding

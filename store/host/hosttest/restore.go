@@ -11,6 +11,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
+	"github.com/clusterlink-go/clusterlink/store/internal/logcheck"
 )
 
 // CompareBelow implements [host.CutComparer] by the server's, so every restore of the kit shows whether that finds a
@@ -92,7 +93,7 @@ func (t *topic) waitsAsDiverged(partition int) step {
 			return finalError{errors.New("CompareBelow does not notice the other record, so the log is cut")}
 		case !strings.HasPrefix(m.Reason.ErrorMessage, phrase.Diverged):
 			return fmt.Errorf("CompareBelow does not succeed: the restore waits with %s %s", m.State.Transition, m.Reason.ErrorMessage)
-		case !strings.Contains(m.Reason.ErrorMessage, fmt.Sprintf("partition %d has another record at offset 1 ", partition)):
+		case !strings.Contains(m.Reason.ErrorMessage, logcheck.OtherRecord(partition, 1)):
 			return finalError{fmt.Errorf("CompareBelow must report offset 1 of partition %d, but %s", partition, m.Reason.ErrorMessage)}
 		}
 		return nil

@@ -49,10 +49,15 @@ func (r *Restore) Judge(found []Comparison) (difference string, unproven []int) 
 	return "", unproven
 }
 
+// OtherRecord returns the words for a record that differs between the two topics of a restore.
+func OtherRecord(partition int, offset int64) string {
+	return fmt.Sprintf("partition %d has another record at offset %d than the other cluster, and maybe before it", partition, offset)
+}
+
 func (c *Case) otherRecords() string {
 	for p, found := range c.Compared {
 		if found.Differs {
-			return fmt.Sprintf("partition %d has another record at offset %d than the other cluster, and maybe before it", p, found.Offset)
+			return OtherRecord(p, found.Offset)
 		}
 	}
 	return ""
