@@ -27,8 +27,11 @@ func TestLinkReportsLeadThroughEveryHealth(t *testing.T) {
 	}
 
 	for _, m := range []move{
-		{fsm.EventProbeFailed, fsm.Unavailable}, {fsm.EventRemoteError, fsm.Unavailable}, {fsm.EventLinkFailed, fsm.Failed},
-		{fsm.EventProbeOK, fsm.Healthy}, {fsm.EventRepaired, fsm.Healthy},
+		{fsm.EventProbeFailed, fsm.Unavailable},
+		{fsm.EventRemoteError, fsm.Unavailable},
+		{fsm.EventLinkFailed, fsm.Failed},
+		{fsm.EventProbeOK, fsm.Healthy},
+		{fsm.EventRepaired, fsm.Healthy},
 	} {
 		if moves[m] < 20 {
 			t.Errorf("of 1000 reports, %s has made the half %v only %d times", m.event, m.to, moves[m])

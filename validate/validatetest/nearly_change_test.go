@@ -42,17 +42,19 @@ func TestDrawnValuesPrintWithoutSecrets(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		pair := validatetest.NearlyValidPairBetween("dr", "west", "east").Draw(t, "pair")
 		change := validatetest.NearlyValidChange(pair.A.Request).Draw(t, "change")
-		printed := fmt.Sprintf("%#v %#v %#v", pair, change, pair.A.Request)
-		if strings.Contains(printed, "struct {}") || !strings.Contains(printed, `on "west"`) {
-			t.Fatalf("the values print as %s", printed)
-		}
-
-		sent := slices.Concat(pair.A.Request.Configs, pair.B.Request.Configs, validate.ApplyChanges(nil, change.Request.Changes))
-		for _, c := range sent {
-			value := strings.Trim(fmt.Sprintf("%q", c.Value.Reveal()), `"`)
-			if key, _ := link.LookupKey(c.Name); key.Sensitive && len(value) >= 12 && strings.Contains(printed, value) {
-				t.Fatalf("the value of %s is in %s", c.Name, printed)
+		secret := link.NewSecret("hunter2") // a drawn secret can be the value of another config too
+		for _, configs := range [][]link.Config{pair.A.Request.Configs, pair.B.Request.Configs} {
+			for i := range configs {
+				if key, _ := link.LookupKey(configs[i].Name); key.Sensitive {
+					configs[i].Value = secret
+				}
 			}
+		}
+		change.Request.Changes = append(change.Request.Changes, link.SetConfig("sasl.jaas.config", secret.Reveal()))
+
+		printed := fmt.Sprintf("%#v %#v %#v", pair, change, pair.A.Request)
+		if strings.Contains(printed, "hunter2") || strings.Contains(printed, "struct {}") || !strings.Contains(printed, `on "west"`) {
+			t.Fatalf("the values print as %s", printed)
 		}
 	})
 }
