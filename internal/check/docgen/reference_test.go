@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
-	"github.com/clusterlink-go/clusterlink/internal/lib/linkconfig"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkafsm"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/kafkamirror"
 	"github.com/clusterlink-go/clusterlink/internal/testutil/golden"
@@ -20,7 +19,7 @@ var references = []struct {
 	file   string
 	render func(*testing.T) string
 }{
-	{"link/CONFIG.md", func(*testing.T) string { return wrapProse(linkconfig.Reference()) }},
+	{"link/CONFIG.md", configKeys},
 	{"link/create-request.schema.json", func(*testing.T) string { return string(link.CreateRequestSchema()) }},
 	{"link/cmd/linkctl/MIRRORS.md", mirrorKeys},
 	{"fsm/STATES.md", states},
