@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -125,10 +126,21 @@ func createOn(edition link.Edition, request *link.CreateRequest) validate.Proble
 
 // otherValue returns a well-formed value that is not the default.
 func otherValue(key *link.Key) string {
-	if key.Type == link.TypeClass {
-		return cmp.Or(key.Example(), "org.example.Other")
+	if example := key.Example(); example != "" && example != key.Default {
+		return example
 	}
-	return cmp.Or(key.Example(), "2")
+	if key.Type == link.TypeClass {
+		return "org.example.Other"
+	}
+
+	number, err := strconv.Atoi(key.Default)
+	switch {
+	case err != nil:
+		return key.Default + "2" // a text, or a fraction
+	case key.Bounds.HasMax && float64(number) == key.Bounds.Max:
+		return strconv.Itoa(number - 1)
+	}
+	return strconv.Itoa(number + 1)
 }
 
 func withoutKey(request *link.CreateRequest, name string) *link.CreateRequest {
