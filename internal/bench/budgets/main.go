@@ -79,7 +79,7 @@ var budgets = []budget{
 	{"Apply/rejected/3000", "ns/op", 10 * same, "Apply/rejected/300"},
 	{"Links/create", "cpu-ns", 20_000, ""},
 	{"Links/create", "cpu-ns", none, "Links/memdb"},
-	{"World/calm-step", "allocs/op", 36, ""},
+	{"World/calm-step", "allocs/op", 32, ""},
 	{"Work/host", "%-of-a-core", 2, ""},
 	{"FailoverAll/memstore/10000/run", "ns/op", 1. / 2, "FailoverAll/memstore/10000/released"},
 	{"FailoverAll/memstore/10000/run", "ns/op", none, "FailoverAll/memstore/10000/bare"},
