@@ -30,8 +30,13 @@ var knownRaces = map[string]string{
 	"deleting-east": `^reverse-pause/.*/east.kv`,        // a deletion leaves a paused topic
 }
 
-// sampleStep is the distance between the other cases of the quick size. It is a prime, so the verbs take turns.
-const sampleStep = 47
+// sampleStep returns the distance between the other cases that run. A prime lets the verbs take turns.
+func sampleStep() int {
+	if testing.Short() { // the race detector would need hours for all cases
+		return testsize.Of(47, 17)
+	}
+	return testsize.Of(47, 1)
+}
 
 func TestSweep(t *testing.T) {
 	for _, d := range days {
@@ -52,7 +57,7 @@ func TestSweep(t *testing.T) {
 
 			var played, missed int
 			for i, h := range all {
-				if !testsize.Includes(i+1, sampleStep) && !isKnown(h) {
+				if (i+1)%sampleStep() != 0 && !isKnown(h) {
 					continue
 				}
 				t.Run(h.name, func(t *testing.T) {
