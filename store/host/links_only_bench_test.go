@@ -17,48 +17,27 @@ import (
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
-// manyLinks is east and west in one process, with running hosts of [host.LinksOnly] and many links.
+// manyLinks is east and west in one process, with hosts of [host.LinksOnly].
 type manyLinks struct {
-	clusters map[string]*store.Cluster
-	dials    atomic.Int64
-	// unseen counts the halves that their host has not taken up yet.
-	unseen sync.WaitGroup
-	stop   func()
+	hosts map[string]*host.Host
+	dials atomic.Int64
 }
 
-func startManyLinks(b *testing.B) *manyLinks {
-	ctx, cancel := context.WithCancel(b.Context())
-	var running sync.WaitGroup
-	m := &manyLinks{clusters: map[string]*store.Cluster{}, stop: func() {
-		cancel()
-		running.Wait()
-	}}
-
-	var seen sync.Map
-	options := &host.Options{LinkTasks: func(_ context.Context, l store.Link) error {
-		if _, isAgain := seen.LoadOrStore([2]string{l.ClusterID, l.Name}, true); !isAgain {
-			m.unseen.Done()
-		}
-		return nil
-	}}
+func newManyLinks(b *testing.B) *manyLinks {
+	m := &manyLinks{hosts: map[string]*host.Host{}}
 	for _, id := range []string{"east", "west"} {
 		h, err := host.New(id, "server-1", memstore.New(nil), host.LinksOnly(m), &store.Options{Logger: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			b.Fatal(err)
 		}
-		m.clusters[id] = h.Cluster()
-		running.Go(func() {
-			if err := h.Run(ctx, options); err != nil {
-				b.Error(err)
-			}
-		})
+		m.hosts[id] = h
 	}
 	return m
 }
 
 func (m *manyLinks) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 	m.dials.Add(1)
-	return m.clusters[l.RemoteClusterID], nil
+	return m.hosts[l.RemoteClusterID].Cluster(), nil
 }
 
 // halfOfMany is a request to one of the clusters.
@@ -67,7 +46,7 @@ type halfOfMany struct {
 	request *link.CreateRequest
 }
 
-// forEachSize runs a benchmark for 1000 and for 10 000 links of each kind. A lone half is probed six times a minute.
+// forEachSize runs a benchmark for 1000 and for 10 000 links of each kind. A half without its partner is probed more often.
 func forEachSize(b *testing.B, run func(b *testing.B, links int, halves []halfOfMany)) {
 	toWest := func(mode string) halfOfMany {
 		request := link.NewCreateRequest("link.mode", mode, "bootstrap.servers", "west.example.com:9092", "local.security.protocol", "PLAINTEXT")
@@ -83,45 +62,64 @@ func forEachSize(b *testing.B, run func(b *testing.B, links int, halves []halfOf
 	}
 }
 
-// create creates the halves of each link, and waits until the hosts have taken them up.
-func (m *manyLinks) create(b *testing.B, links int, halves []halfOfMany) {
-	m.unseen.Add(links * len(halves))
+func (m *manyLinks) create(b *testing.B, prefix string, links int, halves []halfOfMany) {
 	for i := range links {
 		for _, h := range halves {
-			if _, err := m.clusters[h.cluster].CreateLink(b.Context(), "link-"+strconv.Itoa(i), h.request, nil); err != nil {
+			if _, err := m.hosts[h.cluster].Cluster().CreateLink(b.Context(), prefix+strconv.Itoa(i), h.request, nil); err != nil {
 				b.Fatal(err)
 			}
 		}
 	}
-	m.unseen.Wait()
 }
 
-// BenchmarkLinksOnlyCreation fills empty clusters. The CPU time of a link is for all its halves, with the hosts' work.
+// BenchmarkLinksOnlyCreation creates all halves of the last 1000 links. The hosts don't run, because the CPU time of their
+// probes would grow with the load of the machine.
 func BenchmarkLinksOnlyCreation(b *testing.B) {
+	const measured = 1000
 	forEachSize(b, func(b *testing.B, links int, halves []halfOfMany) {
 		var cpu time.Duration
 		for b.Loop() {
-			m := startManyLinks(b)
-			cpu += testutil.CPUTime(b, func() { m.create(b, links, halves) })
-			m.stop()
+			m := newManyLinks(b)
+			m.create(b, "old-", links-measured, halves)
+			cpu += testutil.CPUTime(b, func() { m.create(b, "new-", measured, halves) })
 		}
-		b.ReportMetric(float64(cpu.Microseconds())/float64(b.N*links), "cpu-µs/link")
+		b.ReportMetric(float64(cpu.Microseconds())/float64(b.N*measured), "cpu-µs/link")
 	})
 }
 
-// BenchmarkLinksOnlyProbes lets the hosts of both clusters probe for a real minute.
+// BenchmarkLinksOnlyProbes lets the hosts of both clusters probe for a real minute, once they have taken up all links.
 func BenchmarkLinksOnlyProbes(b *testing.B) {
 	forEachSize(b, func(b *testing.B, links int, halves []halfOfMany) {
-		m := startManyLinks(b)
-		defer m.stop()
-		m.create(b, links, halves)
+		m := newManyLinks(b)
+		m.create(b, "link-", links, halves)
+
+		var running sync.WaitGroup
+		defer running.Wait()
+		ctx, stop := context.WithCancel(b.Context())
+		defer stop()
+		for _, h := range m.hosts {
+			running.Go(func() {
+				if err := h.Run(ctx, nil); err != nil {
+					b.Error(err)
+				}
+			})
+		}
+		for _, h := range halves {
+			for m.hosts[h.cluster].Monitor().Status().Links < links && !b.Failed() {
+				time.Sleep(time.Second)
+			}
+		}
 
 		var cpu time.Duration
-		m.dials.Store(0)
+		var probes int64
 		for b.Loop() {
-			cpu += testutil.CPUTime(b, func() { time.Sleep(time.Minute) })
+			cpu += testutil.CPUTime(b, func() {
+				m.dials.Store(0)
+				time.Sleep(time.Minute)
+				probes += m.dials.Load()
+			})
 		}
 		b.ReportMetric(float64(cpu.Milliseconds())/float64(b.N), "cpu-ms/minute")
-		b.ReportMetric(float64(m.dials.Load())/float64(b.N), "probes/minute")
+		b.ReportMetric(float64(probes)/float64(b.N), "probes/minute")
 	})
 }
