@@ -87,7 +87,11 @@ func TestDrawsAreValidForTheirEdition(t *testing.T) {
 
 				pair := linktest.PairFor(edition).Draw(t, "pair")
 				if pair.B != nil {
-					_, more := validate.CheckPair(&validate.Definition{Request: pair.A, Options: options}, &validate.Definition{Request: pair.B, Options: options})
+					first, second := pair.A, pair.B
+					if pair.B.ConnectionMode() == link.ConnectionInbound {
+						first, second = pair.B, pair.A
+					}
+					_, more := validate.CheckPair(&validate.Definition{Request: first, Options: options}, &validate.Definition{Request: second, Options: options})
 					problems = append(problems, more...)
 				}
 				for _, p := range problems {
