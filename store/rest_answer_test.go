@@ -92,7 +92,7 @@ func TestTheAnswerToTheRejectionOfAdmitLink(t *testing.T) {
 	}{
 		"403":                   {ownVeto{status: 403}, "403 403 Ask the owner."},
 		"503":                   {fmt.Errorf("around: %w", ownVeto{status: 503}), "503 503 Ask the owner."},
-		"403 around a refusal":  {ownVeto{403, missing}, "403 403 Ask the owner."},
+		"403 around a refusal":  {ownVeto{403, &store.Refusal{Kind: store.ErrLimit}}, "403 403 Ask the owner."},
 		"404":                   {ownVeto{status: 404}, ordinaryVeto + "row 17"},
 		"200":                   {ownVeto{status: 200}, ordinaryVeto + "row 17"},
 		"307":                   {ownVeto{status: 307}, ordinaryVeto + "row 17"},
