@@ -94,8 +94,8 @@ var (
 )
 
 func inBareWord(c rune) []string {
-	if c == '\n' {
-		return []string{"'\n'"}
+	if c == '\n' || c == '\u00a0' { // the reader ends a word at a bare no-break space, and only the rest of that line is hidden
+		return []string{"'" + string(c) + "'"}
 	}
 	return []string{`\` + string(c)}
 }

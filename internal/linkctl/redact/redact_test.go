@@ -58,6 +58,7 @@ func TestASecretEndsWhereItsEscapesDo(t *testing.T) {
 		{"an unknown escape", "\"a\\cA&$b\" link.mode\nlink.mode", "a\x01&$b", "\"_\nlink.mode"},
 		{"an unknown escape in a continued line", "a\\cA\\\n &$b\nlink.mode", "a\x01&$b", "_\n_\nlink.mode"},
 		{"an unknown part in a block", "<<EOT\n&${a}\n$b\nlink.mode", "&x\n$b", "_\n_\nlink.mode"},
+		{"a no-break space", "a\u00a0\\&$b link.mode\nlink.mode", "a", "_\nlink.mode"},
 		{"a variable", `"$PASSWORD" link.mode`, "a&b", `"$PASSWORD" link.mode`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

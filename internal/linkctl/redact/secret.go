@@ -24,6 +24,7 @@ func (t *Text) hideSecret(from int, value string) {
 	end, unmatched := match(t.data, from, value)
 	if unmatched == "" {
 		t.set(from, end-from, secretByte)
+		t.hideRestOfWord(end)
 		return
 	}
 
@@ -60,10 +61,19 @@ func (t *Text) hideAfterOpening(at int, value string) bool {
 	for _, from := range []int{at, at + len(opening.Find(t.data[at:]))} {
 		if end, unmatched := match(t.data, from, value); unmatched == "" {
 			t.set(from, len(bytes.TrimRight(t.data[from:end], whitespace)), secretByte)
+			t.hideRestOfWord(end)
 			return true
 		}
 	}
 	return false
+}
+
+// hideRestOfWord hides the rest of the line if a secret seems to end at a no-break space. A reader takes that for a pasted
+// blank, but for a shell the word goes on.
+func (t *Text) hideRestOfWord(end int) {
+	if bytes.HasPrefix(bytes.TrimLeft(t.data[end:], quoting), []byte("\u00a0")) {
+		t.unended = append(t.unended, unendedSecret{end, 1})
+	}
 }
 
 // bareDollar matches a reference that only a shell has, and beforeData the start of a string in HCL, JSON or YAML.
