@@ -145,7 +145,7 @@ var escapedSecrets = func() []struct {
 
 // Between two words, a secret has signs and words that look harmless. No file has those of secretMarks elsewhere.
 var (
-	secretMarks = []string{"Zq7", "Wm4", "kafka1", "~", "&", "\u00e9", "\U0001F511"}
+	secretMarks = []string{"Zq7", "Wm4", "kafka1", "~", "&", "\u00fe", "\U0001F511"}
 	secretParts = append([]string{
 		"$Wm4", "~true~", "&(~)&", "\n", "\r", "\t", "\b", "\f", "\x1b", "\u00a0", "\u2028", " ", `"`, "'", "''", `\`, `\n`, "/", "`", "$", "%", "{", "#", ",", ";", "=", ":",
 	}, secretMarks...)
