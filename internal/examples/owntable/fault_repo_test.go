@@ -29,7 +29,7 @@ var faults = []struct {
 	plant func(*duel)
 	found string
 }{
-	{"the other half only has to exist", acceptsAnyOtherHalf, "got 204 , want 400"},
+	{"the other half only has to exist", acceptsAnyOtherHalf, "createKafkaLink on"},
 	{"a resume forgets that the peer is down", afterChange(func(before Row, _ *link.AlterConfigsRequest, row *Row) {
 		if state := &row.Half.State; before.Half.State.Paused && !state.Paused && state.Health == fsm.Unavailable {
 			state.Health = fsm.Healthy
