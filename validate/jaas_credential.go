@@ -66,4 +66,41 @@ func whatBreaks(option, value string, quote byte) (reason, hint string) {
 	return "", ""
 }
 
+// endsInOption matches a value that only the opening quote of the next option has ended.
+var endsInOption = regexp.MustCompile(swallowedOption.String() + `\s*$`)
+
+// unclosedOption returns the first option whose value has no closing quote, if that can cause the fault.
+func unclosedOption(v string, fault jaas.Fault) (option string, found bool) {
+	if fault != jaas.NoSemicolon && fault != jaas.NoValue {
+		return "", false
+	}
+
+	t := jaas.Tokens{Text: v}
+	for t.Next(); t.Kind != jaas.TokenEnd; t.Next() {
+		if t.Kind != '=' {
+			option = t.Value
+			continue
+		}
+		t.Next()
+		runsIntoNext := fault == jaas.NoValue && t.Kind == jaas.TokenQuoted && endsInOption.MatchString(t.Value)
+		if t.Unclosed || runsIntoNext {
+			return option, true
+		}
+	}
+	return "", false
+}
+
+// unescapeQuotes removes the backslashes before quotes.
+var unescapeQuotes = strings.NewReplacer(`\"`, `"`, `\'`, `'`)
+
+// unclosedHint returns the hint for a login with an [unclosedOption]. Its opening quote has no backslash, so the login was
+// not escaped as a whole, and a backslash before another quote may belong to a credential.
+func unclosedHint(v string) string {
+	if hint := copyingHint(unescapeQuotes.Replace(v)); hint != "" {
+		return hint
+	}
+	return "Add the closing quote if it is missing. If the value ends in a backslash, use two: one escapes the quote. " +
+		"If a line break has cut the value short, remove it. In Go, link.FormatJAAS escapes a credential."
+}
+
 const removeLineBreak = "Remove the line break, which may come from echo or from the end of a file."

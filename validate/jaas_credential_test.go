@@ -49,7 +49,7 @@ func TestAMalformedLoginNamesTheCharacterInItsCredential(t *testing.T) {
 		"a quote in several lines":      {"\n password=\"Zq9\"xw41k\"\n username=\"bob\";", quote},
 		"an apostrophe":                 {`username='bob' password='Zq9'xw41k';`, quote},
 
-		"a missing quote":          {`username="bob password="Zq9xw41k";`, "has no value that can be read"},
+		"a missing quote":          {`username="bob password="Zq9xw41k";`, "option username has a quote that is never closed"},
 		"a missing equals sign":    {`username="bob" password "Zq9xw41k";`, "option password has no value"},
 		"a comma":                  {`username="bob", password="Zq9xw41k";`, "has no value that can be read"},
 		"a missing semicolon":      {"\n username=\"bob\"\n password=\"Zq9xw41k\"", "does not end with a semicolon"},
@@ -59,6 +59,29 @@ func TestAMalformedLoginNamesTheCharacterInItsCredential(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			if p := problemOfLogin(t, module+c.options); p.Code != "jaas-malformed" || !strings.Contains(p.Message, c.want) {
 				t.Errorf("the problem is %s: %s; want jaas-malformed with %q", p.Code, p.Message, c.want)
+			}
+		})
+	}
+}
+
+func TestAQuoteThatIsNeverClosedIsNamedWithItsCauses(t *testing.T) {
+	for name, c := range map[string]struct{ options, subject, hint string }{
+		"cut at a line break":          {`username="bob" password="Zq9`, "the option password", "line break"},
+		"cut before the value":         {`username="bob" password="`, "the option password", "line break"},
+		"cut in single quotes":         {`username='bob' password='Zq9`, "the option password", "line break"},
+		"a backslash at the end":       {`username="bob" password="Zq9xw41k\";`, "the option password", "ends in a backslash, use two"},
+		"a backslash in single quotes": {`username='bob' password='Zq9xw41k\';`, "the option password", "ends in a backslash, use two"},
+		"a backslash before an option": {`password="Zq9xw41k\" username="bob";`, "the option password", "ends in a backslash, use two"},
+		"a backslash before a line":    {"username=\"bob\\\"\n password=\"Zq9xw41k\"", "the option username", "ends in a backslash, use two"},
+		"a forgotten quote":            {`username="bob" password="Zq9xw41k;`, "the option password", "Add the closing quote"},
+		"an unknown option":            {`Zq9="xw41k;`, "an option", "Add the closing quote"},
+		"a typographic quote":          {`username="bob" password="Zq9xw41k”;`, "the option password", "Replace typographic quotes"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := problemOfLogin(t, plainModuleName+" required "+c.options)
+			want := c.subject + " has a quote that is never closed"
+			if p.Code != "jaas-malformed" || !strings.HasSuffix(p.Message, want) || !strings.Contains(p.Hint, c.hint) {
+				t.Errorf("the problem is %s: %s (%s); want jaas-malformed with %q (%s)", p.Code, p.Message, p.Hint, want, c.hint)
 			}
 		})
 	}

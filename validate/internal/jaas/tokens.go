@@ -23,6 +23,8 @@ type Tokens struct {
 	// Kind and Value describe the last token.
 	Kind  rune
 	Value string
+	// Unclosed means that the last token begins with a quote, and that its line or the text has ended it.
+	Unclosed bool
 
 	at int
 	// plain is [Option.Plain], if the token is the value of an option.
@@ -35,6 +37,7 @@ func (t *Tokens) isText() bool { return t.Kind == TokenWord || t.Kind == TokenQu
 // Next reads the next token.
 func (t *Tokens) Next() {
 	t.Value = ""
+	t.Unclosed = false
 	for t.at < len(t.Text) {
 		switch b := t.Text[t.at]; {
 		case b <= ' ':
@@ -102,7 +105,8 @@ func (t *Tokens) quoted(quote byte) {
 	}
 	i = min(i, len(text))
 	t.Kind, t.Value = TokenQuoted, text[:i]
-	if i < len(text) && text[i] == quote {
+	t.Unclosed = i == len(text) || text[i] != quote
+	if !t.Unclosed {
 		i++
 	}
 	t.at += 1 + i
