@@ -150,7 +150,8 @@ type half struct {
 
 func (h half) GoString() string { return fmt.Sprintf("%s on %s", h.name, h.cluster) }
 
-// pick draws a half, or skips the step if there is none.
+// pick draws a half, or skips the step if there is none. It draws a name in place of an index, so that rapid can remove an
+// earlier step while this step keeps its half.
 func (d *duel) pick(t *rapid.T) half {
 	var halves []half
 	for _, cluster := range []string{"west", "east"} {
@@ -161,7 +162,14 @@ func (d *duel) pick(t *rapid.T) half {
 	if len(halves) == 0 {
 		t.Skip()
 	}
-	return rapid.SampledFrom(halves).Draw(t, "half")
+
+	cluster, name := clusters.Draw(t, "cluster"), names.Draw(t, "name")
+	i := slices.IndexFunc(halves, func(h half) bool { return h.cluster == cluster && h.name == name })
+	if i < 0 {
+		t.Logf("that half does not exist, so the step takes %#v", halves[0])
+		return halves[0]
+	}
+	return halves[i]
 }
 
 func (d *duel) alter(t *rapid.T, h half, request *link.AlterConfigsRequest) {
