@@ -98,9 +98,19 @@ func (c *call) platform(tool string, action contract.Command, flags map[string]s
 		return c.describeMirrors(out)
 	case "kafka-cluster-links --list":
 		return c.listLinks(flags["--link"], out)
+	case "kafka-configs --describe":
+		return c.describeConfigs(out)
 	case "kafka-configs --alter":
+		pairs := strings.Split(flags["--add-config"], ",")
+		if name := flags["--add-config-file"]; name != "" {
+			file, err := os.ReadFile(name)
+			if err != nil {
+				return err
+			}
+			pairs = strings.Split(strings.TrimSpace(string(file)), "\n")
+		}
 		changes := []link.ConfigChange{}
-		for _, pair := range strings.Split(flags["--add-config"], ",") {
+		for _, pair := range pairs {
 			name, value, _ := strings.Cut(pair, "=")
 			changes = append(changes, link.SetConfig(name, value))
 		}
@@ -113,6 +123,25 @@ func (c *call) platform(tool string, action contract.Command, flags map[string]s
 		return err
 	}
 	return fmt.Errorf("%s %s is not known here", tool, action.Words)
+}
+
+func (c *call) describeConfigs(out io.Writer) error {
+	answer, err := c.request("GET", c.link()+"/configs", nil)
+	if err != nil {
+		return err
+	}
+	var list link.List[link.LinkConfigData]
+	if err := list.UnmarshalJSON(answer); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(out, "Dynamic configs for cluster-link %s are:\n", c.flags["--link"][0])
+	for _, d := range list.Data {
+		if d.Source == link.SourceDynamicClusterLink && d.Value != nil {
+			fmt.Fprintf(out, "  %s=%s sensitive=%t synonyms={}\n", d.Name, *d.Value, d.IsSensitive)
+		}
+	}
+	return nil
 }
 
 func (c *call) mirrors() ([]link.MirrorData, error) {

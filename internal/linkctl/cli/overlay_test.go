@@ -359,7 +359,7 @@ func TestRootAndModuleInTwoArguments(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(c.from)
-			code, out, notes := callWith(listedLink, "plan", "--to", c.first, "--to", c.second, "-", top+"/dr.json")
+			code, out, notes := call("plan", "--to", c.first, "--to", c.second, top+"/now.json", top+"/dr.json")
 			if code != exitOK || !strings.Contains(out, "set acl.sync.enable to true") {
 				t.Errorf("plan exits with %d, want 0 and a step:\n%s%s", code, out, notes)
 			}

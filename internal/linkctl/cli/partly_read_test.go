@@ -35,10 +35,11 @@ func playbookWith(lines string) string {
 	return "- tasks:\n  - copy:\n      dest: link.config\n      content: |" + strings.ReplaceAll("\n"+lines, "\n", "\n        ") + "\n  - command: CREATE FILE\n"
 }
 
-// liveLink writes files, beside the listings of the link dr without ACL sync and a script that creates a mirror topic.
+// liveLink writes files, beside the listings of the link dr with an ACTIVE topic and without ACL sync, and a script that
+// creates another mirror topic.
 func liveLink(t *testing.T, files map[string]string) {
 	t.Helper()
-	files["now.json"] = listedLink
+	files["now.json"] = listedLink + `[{"link_name":"dr","mirror_topic_name":"users","mirror_status":"ACTIVE"}]`
 	files["dr.json"] = strings.TrimSuffix(listedConfigs, "]") +
 		`,{"config_name":"acl.filters","config_value":"","read_only":false,"sensitive":false,"source":"DEFAULT_CONFIG","synonyms":[]}]`
 	files["topic.sh"] = mirrorCommand

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/clusterlink-go/clusterlink/internal/lib/linktask"
+	"github.com/clusterlink-go/clusterlink/internal/linkctl/listing"
 	"github.com/clusterlink-go/clusterlink/internal/linkctl/reader"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/validate"
@@ -37,23 +38,33 @@ func (p *planner) keepACLSyncOff(item *reader.Item, existing []link.LinkConfigDa
 	if isOn || !setsSync || !maySyncACLs(item) {
 		return changes
 	}
-	topic := linktask.FirstInactive(p.topicsOf(item.Name))
-	if topic == nil {
+	topics := p.topicsOf(item.Name)
+	topic := linktask.FirstInactive(topics)
+	_, hasNames := topicNamesOf(p.l, item.Name)
+	areKnown := hasNames || len(topics) > 0 // an empty list of mirror topics may be filtered by status
+	if topic == nil && areKnown {
 		return changes
 	}
 
 	at := p.site(p.assumedCluster(item.LocalCluster))
-	status := "is " + hideInName(string(topic.MirrorStatus))
 	cure := fmt.Sprintf("If clients run on %[1]s, set %[2]s=false in the definition. If the other cluster has the right ACLs, "+
 		"turn the sync on manually: write %[2]s=true and %[3]s into the file acls.config, and run: %[4]s",
 		at.inMessage(), aclSyncKey, aclFiltersKey, at.setConfigs(item.Name, flag(at.configFileFlag(), "acls.config")))
-	if topic.MirrorStatus == "" {
-		status = "has no listed status"
-		cure = "Add the output of: " + at.listMirrors(item.Name) + " and plan again. " + cure
+	addListing := "Add the output of: " + at.listAllMirrors(item.Name) + " and plan again. "
+	var doubt string
+	switch {
+	case topic == nil:
+		doubt = "no listing shows which mirror topics the link has"
+		cure = addListing + "An empty list is not enough, because it may be filtered. " + cure
+	case topic.MirrorStatus == "":
+		doubt = "the topic " + hideInName(topic.MirrorTopicName) + " has no listed status"
+		cure = addListing + cure
+	default:
+		doubt = "the topic " + hideInName(topic.MirrorTopicName) + " is " + hideInName(string(topic.MirrorStatus))
 	}
 	p.add(codeACLSyncStaysOff, validate.SeverityError, item.Name, "",
-		fmt.Sprintf("%s and %s are not set: the topic %s %s, so production may run on %s, whose ACLs the sync would replace with those of the other cluster",
-			aclSyncKey, aclFiltersKey, hideInName(topic.MirrorTopicName), status, at.inMessage()), cure)
+		fmt.Sprintf("%s and %s are not set: %s, so production may run on %s, whose ACLs the sync would replace with those of the other cluster",
+			aclSyncKey, aclFiltersKey, doubt, at.inMessage()), cure)
 
 	return slices.DeleteFunc(changes, func(change link.ConfigChange) bool { return change.Name == aclSyncKey || change.Name == aclFiltersKey })
 }
@@ -68,17 +79,44 @@ func (p *planner) topicsOf(linkName string) (topics []link.MirrorData) {
 			isListed[d.MirrorTopicName] = true
 		}
 	}
-	for i := range p.l.Links {
-		if p.l.Links[i].LinkName != linkName {
-			continue
-		}
-		for _, name := range p.l.Links[i].TopicNames {
-			if !isListed[name] {
-				topics = append(topics, link.MirrorData{MirrorTopicName: name})
-			}
+	named, _ := topicNamesOf(p.l, linkName)
+	for _, name := range named {
+		if !isListed[name] {
+			topics = append(topics, link.MirrorData{LinkName: linkName, MirrorTopicName: name})
 		}
 	}
 	return topics
+}
+
+// topicNamesOf returns the topic_names of a link in a result of [newest], and whether the listing shows them.
+func topicNamesOf(l *listing.Listing, linkName string) (topics []string, isShown bool) {
+	for i := range l.Links {
+		if d := &l.Links[i]; d.LinkName == linkName {
+			return d.TopicNames, d.TopicNames != nil
+		}
+	}
+	return nil, false
+}
+
+// aclSyncCheck is what a script checks before it turns the ACL sync of an existing link on, because it may run long after
+// it was planned: that all mirror topics of the link are ACTIVE, and that these are among them. Kafka's tool shows a
+// STOPPED topic only by its name.
+type aclSyncCheck struct{ topics names }
+
+// aclSyncCheckFor returns the check before a config of an existing link is set, or nil if it needs none. A sync that is
+// listed as on needs it too, because it may be turned off before the script runs.
+func (p *planner) aclSyncCheckFor(item *reader.Item, config string) *aclSyncCheck {
+	if config != aclSyncKey || !maySyncACLs(item) {
+		return nil
+	}
+	check := &aclSyncCheck{}
+	topics := p.topicsOf(item.Name)
+	for i := range topics {
+		if topics[i].LinkName == item.Name {
+			check.topics = append(check.topics, topics[i].MirrorTopicName)
+		}
+	}
+	return check
 }
 
 // warnOfACLSync adds a warning if a new link begins with its ACL sync on. No listing shows whether the link was deleted

@@ -24,6 +24,11 @@ func TestAPlanKeepsTheACLSyncOffWhileProductionMayHaveMoved(t *testing.T) {
 		off     = `{"link_name":"old","name":"acl.sync.enable","value":"false"` + dynamic
 		on      = `{"link_name":"old","name":"acl.sync.enable","value":"true"` + dynamic
 		names   = `[{"link_name":"old","cluster_link_id":"x","link_state":"ACTIVE","topic_names":["users","orders"]}]`
+		// The confluent command prints these, the second with --include-topics.
+		links = `[{"link_name":"old","link_id":"x","state":"ACTIVE"}]`
+		rows  = `[{"link_name":"old","link_id":"x","state":"ACTIVE","topic_name":"orders"},{"link_name":"old","link_id":"x","state":"ACTIVE","topic_name":"users"}]`
+
+		unknown = "no listing shows which mirror topics the link has"
 	)
 	topic := func(linkName, name, status string) string {
 		return fmt.Sprintf(`[{"link_name":%q,"mirror_topic_name":%q,"mirror_status":%q}]`, linkName, name, status)
@@ -40,11 +45,19 @@ func TestAPlanKeepsTheACLSyncOffWhileProductionMayHaveMoved(t *testing.T) {
 		"a sync that is not listed":  {[]string{topic("old", "orders", "STOPPED")}, "the topic orders is STOPPED"},
 		"no list of mirror topics":   {[]string{off, names}, "the topic users has no listed status"},
 		"a list of only some topics": {[]string{off, names, users}, "the topic orders has no listed status"},
+		"a link without its topics":  {[]string{off, links}, unknown},
+		"an empty, filtered list":    {[]string{off, links, `[]`}, unknown},
+		"only another link's topics": {[]string{off, links, topic("other", "orders", "ACTIVE")}, unknown},
+		"a row for each topic":       {[]string{off, rows}, "the topic orders has no listed status"},
+		"rows, and only some topics": {[]string{off, rows, users}, "the topic orders has no listed status"},
+		"names, and a later list":    {[]string{off, names, links, users}, "the topic orders has no listed status"},
 
-		"ACTIVE topics":             {[]string{off, names, users, topic("old", "orders", "ACTIVE")}, ""},
-		"no topic":                  {[]string{off, `[{"link_name":"old","cluster_link_id":"x","link_state":"ACTIVE","topic_names":[]}]`}, ""},
-		"a topic of another link":   {[]string{off, users, topic("other", "orders", "STOPPED")}, ""},
-		"a sync that is on already": {[]string{on, topic("old", "orders", "STOPPED")}, ""},
+		"rows of ACTIVE topics":         {[]string{off, rows, users, topic("old", "orders", "ACTIVE")}, ""},
+		"only ACTIVE topics are listed": {[]string{off, links, users}, ""},
+		"ACTIVE topics":                 {[]string{off, names, users, topic("old", "orders", "ACTIVE")}, ""},
+		"no topic":                      {[]string{off, `[{"link_name":"old","cluster_link_id":"x","link_state":"ACTIVE","topic_names":[]}]`}, ""},
+		"a topic of another link":       {[]string{off, users, topic("other", "orders", "STOPPED")}, ""},
+		"a sync that is on already":     {[]string{on, topic("old", "orders", "STOPPED")}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			findings, commands := findingsOf(t, wantsACLSync("true"), append(c.listed, address)...)
@@ -62,6 +75,15 @@ func TestAPlanKeepsTheACLSyncOffWhileProductionMayHaveMoved(t *testing.T) {
 		findings, commands := findingsOf(t, wants("acl.sync.enable", "false"), address, on, topic("old", "orders", "STOPPED"))
 		if !strings.Contains(commands, "acl.sync.enable=false") || strings.Contains(findings, "error") {
 			t.Errorf("%s%s", findings, commands)
+		}
+	})
+
+	t.Run("the hint names the listing that is missing", func(t *testing.T) {
+		l := listed(t, address, off, links)
+		l.LocalCluster = "west"
+		_, findings := doctor.Plan(l, []*reader.File{reader.ReadFile("x.json", []byte(wantsACLSync("true")), reader.JSON)}, "", nil)
+		if said := fmt.Sprint(findings); !strings.Contains(said, "Add the output of: confluent kafka mirror list --link old --cluster west") {
+			t.Error(said)
 		}
 	})
 

@@ -81,6 +81,7 @@ func (p *planner) planConfigs(item *reader.Item) bool {
 		c := p.linkConfig(item, change.Name, change.Value.Reveal())
 		step := p.linkStepFor(item, "set "+change.Name+" to "+shownValue(change.Name, change.Value.Reveal()))
 		step.kind, step.configs = setConfigs, []config{c}
+		step.aclSync = p.aclSyncCheckFor(item, change.Name)
 		p.steps = append(p.steps, step)
 	}
 	for _, change := range d.Fixed {

@@ -45,6 +45,18 @@ func (p *planner) isMirrored(m *mirror, pair fsm.TopicPair) bool {
 	return p.isOtherListed(m.link) && !fsm.Writable(pair.Peer.Status)
 }
 
+// lacksOtherMirrors reports whether the other cluster is listed, but without the list that would show the source of m as
+// a mirror topic.
+func (p *planner) lacksOtherMirrors(m *mirror) bool {
+	if !p.isOtherListed(m.link) || p.peerOf(m).status != "" {
+		return false
+	}
+	if h := p.otherHealth[m.link]; h != nil && h.topicNames != nil {
+		return h.topicNames[cmp.Or(m.source, m.topic)]
+	}
+	return !p.options.Other.ListsMirrors()
+}
+
 // recordsAtRisk returns how many records a dry run found that a failback deletes on the other cluster. Counted is
 // false if no such output is listed, or if a script could not count again.
 func (p *planner) recordsAtRisk(m *mirror) (n int64, counted bool) {
@@ -76,6 +88,10 @@ func (p *planner) checkLoss(m *mirror) bool {
 
 	const needs = "the topic is writable on this cluster; before the other cluster can mirror it, its own topic must be truncated to the offsets where this one was stopped"
 	switch lost, counted := p.recordsAtRisk(m); {
+	case counted && p.lacksOtherMirrors(m):
+		p.add(codeNotListed, validate.SeverityError, m.link, m.topic,
+			"the topic is writable on this cluster, and the listing of --other does not show whether the other cluster mirrors it already",
+			"Add to the file of --other the output of: "+p.otherSite(m.link).listMirrors(m.link))
 	case counted && lost == 0:
 		p.add(codeLosesRecords, validate.SeverityError, m.link, m.topic, needs+`; the dry run shows 0 records, which may mean "not counted"`,
 			"Compare the end offsets of the topic there with those that were copied. Then plan again with --accept-loss.")

@@ -63,7 +63,7 @@ func groups(steps []Step) []*group {
 			continue
 		case s.kind == setConfigs && s.Event == "" && g != nil:
 			g.Text += ", " + s.Text
-			g.settings = &settings{configs: slices.Concat(g.configs, s.configs)}
+			g.settings = &settings{configs: slices.Concat(g.configs, s.configs), aclSync: cmp.Or(g.aclSync, s.aclSync)}
 			g.Needs = appendNew(slices.Clone(g.Needs), s.Needs...)
 			continue
 		case s.Topic == "" || s.kind == byHand:

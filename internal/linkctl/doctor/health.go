@@ -32,6 +32,8 @@ type health struct {
 	prefixed bool
 	// mirrors is the number of its listed mirror topics.
 	mirrors int
+	// topicNames has the link's topic_names. It is nil if the listing does not show them.
+	topicNames map[string]bool
 }
 
 // healths returns the health of each link that a listing names.
@@ -97,6 +99,12 @@ func lostSight(lags []link.MirrorLag) bool {
 
 func linkHealth(d *link.LinkData, local string) health {
 	h := health{state: link.LinkActive, other: otherCluster(d, local)}
+	if d.TopicNames != nil {
+		h.topicNames = make(map[string]bool, len(d.TopicNames))
+		for _, name := range d.TopicNames {
+			h.topicNames[name] = true
+		}
+	}
 	switch {
 	case d.LinkState == link.LinkFailed, d.LinkState == link.LinkPaused, d.LinkState == link.LinkUnavailable:
 		h.worsen(d.LinkState, "the link is "+string(d.LinkState))

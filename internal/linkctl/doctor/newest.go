@@ -32,6 +32,9 @@ func newest(l *listing.Listing) *listing.Listing {
 		d.RemoteClusterID = cmp.Or(d.RemoteClusterID, before.RemoteClusterID)
 		d.SourceClusterID = cmp.Or(d.SourceClusterID, before.SourceClusterID)
 		d.DestinationClusterID = cmp.Or(d.DestinationClusterID, before.DestinationClusterID)
+		if d.TopicNames == nil {
+			d.TopicNames = before.TopicNames
+		}
 		if d.Tasks == nil {
 			d.Tasks = before.Tasks
 		}

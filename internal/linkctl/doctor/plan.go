@@ -67,8 +67,8 @@ type Options struct {
 // plan of Terraform deletes or replaces on the listed cluster gets a warning too. To plan as linkctl does, read the
 // definitions with a [reader.Folder], and call [reader.Folder.MarkKustomized] and [reader.MarkOverlays].
 //
-// No step turns the ACL sync of an existing link on while one of its mirror topics is not listed as ACTIVE. The link's other
-// changes stay, and a finding reports an error.
+// No step turns the ACL sync of an existing link on while one of its mirror topics is not listed as ACTIVE, or if the
+// listing does not show which it has. The link's other changes stay, and a finding reports an error.
 //
 // The steps for the goal come topic by topic; in an outage the goal is that the topics are writable. A step of a link
 // comes once, with the first topic that needs it. Only [fsm.GoalGone] deletes a topic, and a restore removes

@@ -27,7 +27,8 @@ import (
 // Before a step that loses records, it stops if the topics have got their listed status anew, as after a failback.
 // Before a truncation it counts the records again, and stops if a topic would lose more than the step's Lag. Before a
 // reversal it waits until the topic's lag is known and at most the step's MaxLag. It leaves a topic that is still behind
-// when no lag has fallen for a minute. With the step's AnyLag, it does not wait.
+// when no lag has fallen for a minute. With the step's AnyLag, it does not wait. Before it turns the ACL sync of an
+// existing link on, it stops if a mirror topic of the link is not ACTIVE.
 //
 // A topic that is rejected, has FAILED, or waits for something that can't end gets no further step: the script finishes
 // the other topics, and names that topic at the end. The script withdraws a restore that has found the two logs to
@@ -281,6 +282,9 @@ func (w *scriptWriter) group(g *group) {
 		}
 		w.line("fi")
 	case setConfigs:
+		if g.aclSync != nil {
+			w.checkBeforeACLSync(g)
+		}
 		w.withConfigs(&g.Step)
 		if g.Event == fsm.EventResumeLink {
 			w.awaitLink(g)
@@ -303,6 +307,18 @@ func (w *scriptWriter) checkGoal(g *group) {
 	w.call("look", w.topicLister(g))
 	w.call("at_goal", quote(g.guard.done), inLines(g.patterns), inLines(g.listedStatuses))
 	w.names = nil // at_goal changes $names
+}
+
+// checkBeforeACLSync writes an [aclSyncCheck]. It is skipped if the sync is on, so that a script which goes on to pause or
+// stop topics can be run again.
+func (w *scriptWriter) checkBeforeACLSync(g *group) {
+	w.line("# After a failover, the ACL sync would replace the ACLs of production.")
+	w.setNames(g.aclSync.topics)
+	w.used["syncs_acls"] = true
+	w.line("if ! syncs_acls %s; then", g.at.listConfigs(g.Link))
+	w.call("look", w.topicLister(g))
+	w.call("may_sync_acls")
+	w.line("fi")
 }
 
 // withConfigs writes the commands of a step that may need a file with configs.

@@ -69,6 +69,8 @@ type linkChecks struct {
 type settings struct {
 	// configs are those to set, or those of a new link or mirror topic.
 	configs []config
+	// aclSync is set if the configs turn the ACL sync of an existing link on.
+	aclSync *aclSyncCheck
 	// remote is the other cluster of a new link.
 	remote remote
 	// source and replicationFactor belong to a new mirror topic; 0 is the tool's default.

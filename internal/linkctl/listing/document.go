@@ -156,6 +156,7 @@ func (l *Listing) message(line string) bool {
 	if m := commandError.FindStringSubmatch(line); m != nil {
 		l.failed(m[1] + m[2])
 	}
+	l.hasEmptyList = l.hasEmptyList || nothingFound.MatchString(line)
 	return isMessage(line)
 }
 

@@ -27,6 +27,9 @@ func (l *Listing) json(document []byte) error {
 			l.Pages = append(l.Pages, page)
 		}
 	}
+	if len(items) == 0 && (kind == "" || kind == link.KindMirror) {
+		l.hasEmptyList = true
+	}
 	if document[0] == '[' {
 		l.endDescription()
 		defer l.endDescription()

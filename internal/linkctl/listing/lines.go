@@ -41,7 +41,9 @@ func (l *Listing) lines(text string) error {
 			continue
 		}
 		switch {
-		case trimmed == "", nothingFound.MatchString(trimmed):
+		case trimmed == "":
+		case nothingFound.MatchString(trimmed):
+			l.hasEmptyList = true
 		case strings.HasPrefix(trimmed, "Link name: '"):
 			r := fields(linkField, line)
 			if !l.add(r) {

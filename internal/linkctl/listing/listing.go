@@ -56,6 +56,10 @@ type Listing struct {
 	otherCluster string
 	// described has the partitions of the last mirror topic, as long as further rows may add to it.
 	described map[int]bool
+	// inTopicRows is set as long as further rows may add topics to the last link.
+	inTopicRows bool
+	// hasEmptyList is the result of [Listing.ListsMirrors] if there is no mirror topic.
+	hasEmptyList bool
 }
 
 // UnknownPartition is the partition of a lag that a tool lists as the largest of a mirror
@@ -116,6 +120,7 @@ func (l *Listing) addText(decoded []byte) error {
 	l.Errors = append(l.Errors, read.Errors...)
 	l.Pages = append(l.Pages, read.Pages...)
 	l.Skipped = append(l.Skipped, read.Skipped...)
+	l.hasEmptyList = l.hasEmptyList || read.hasEmptyList
 	l.LocalCluster = read.LocalCluster
 	l.listedCluster = cmp.Or(read.listedCluster, l.listedCluster)
 	l.fromTools, l.fromOthers = l.fromTools || read.fromTools, l.fromOthers || read.fromOthers
@@ -143,6 +148,9 @@ func (l *Listing) LacksPage() bool {
 // FromKafkaTools reports whether all items were printed by Kafka's own tools, such as kafka-mirrors. These are the tools
 // for mirror topics of Confluent Platform. It is false for an empty listing.
 func (l *Listing) FromKafkaTools() bool { return l.fromTools && !l.fromOthers }
+
+// ListsMirrors reports whether the listing has mirror topics, or an empty list that may be one of mirror topics.
+func (l *Listing) ListsMirrors() bool { return len(l.Mirrors) > 0 || l.hasEmptyList }
 
 // NamesCluster reports whether a document has the id in LocalCluster. It is false if only the caller has set that field.
 func (l *Listing) NamesCluster() bool {

@@ -86,7 +86,7 @@ func (l *Listing) storeValues(r record, places []place) {
 // the members of the API.
 func (l *Listing) link(r record) {
 	var d link.LinkData
-	var available, counts, local, mode, connection, remote string
+	var available, counts, local, mode, connection, remote, topic string
 	l.storeValues(r, []place{
 		{"name", &d.LinkName},
 		{"linkname", &d.LinkName},
@@ -110,6 +110,7 @@ func (l *Listing) link(r record) {
 		{"linkerrormessage", &d.LinkErrorMessage},
 		{"topicnames", &d.TopicNames},
 		{"topics", &d.TopicNames},
+		{"topicname", &topic},
 		{"linkmode", &mode},
 		{"connectionmode", &connection},
 		{"remotelinkstate", &remote},
@@ -137,6 +138,27 @@ func (l *Listing) link(r record) {
 			l.toolConfig(d.LinkName, c.name, c.value, "false", "")
 		}
 	}
+	l.addLinkRow(d, topic)
+}
+
+// addLinkRow adds a link, or another topic of the last link: with --include-topics, the confluent command repeats a link
+// for each of its topics.
+func (l *Listing) addLinkRow(d link.LinkData, topic string) {
+	follows := l.inTopicRows
+	l.inTopicRows = topic != ""
+	if topic == "" {
+		l.Links = append(l.Links, d)
+		return
+	}
+
+	if follows {
+		if last := &l.Links[len(l.Links)-1]; last.LinkName == d.LinkName && last.ClusterLinkID == d.ClusterLinkID {
+			d.TopicNames = append(last.TopicNames, topic)
+			*last = d
+			return
+		}
+	}
+	d.TopicNames = []string{topic}
 	l.Links = append(l.Links, d)
 }
 
@@ -215,9 +237,9 @@ func (l *Listing) continuesDescription(row *link.MirrorData, partition int) bool
 	return last.LinkName == row.LinkName && last.MirrorTopicName == row.MirrorTopicName && last.MirrorStatus == row.MirrorStatus
 }
 
-// endDescription makes the next row of a partition begin a new item. Call it where an output begins, but not between
-// JSON objects: jq prints one for each partition.
-func (l *Listing) endDescription() { l.described = nil }
+// endDescription makes the next row of a partition, or of a link's topic, begin a new item. Call it where an output begins,
+// but not between JSON objects: jq prints one for each row.
+func (l *Listing) endDescription() { l.described, l.inTopicRows = nil, false }
 
 // lag reads the lag of one partition, if the record describes a partition.
 func (r record) lag() (link.MirrorLag, bool) {

@@ -57,6 +57,8 @@ var shellParts = []shellPart{
 	{name: "failed", needs: []string{"states"}},
 	{name: "choose", needs: []string{"failed"}},
 	{name: "at_goal", needs: []string{"states"}},
+	{name: "syncs_acls", needs: []string{"objects"}},
+	{name: "may_sync_acls", needs: []string{"states"}},
 	{name: "still_broken", needs: []string{"rows"}},
 	{name: "same_time", needs: []string{"objects"}},
 	{name: "accepted", needs: []string{"objects"}},

@@ -15,6 +15,7 @@ total=$1 left_out=$2 result=$3 link=$4 here=$5 names=$6
 . ./failed.sh
 . ./choose.sh
 . ./at_goal.sh
+. ./may_sync_acls.sh
 . ./still_broken.sh
 . ./same_time.sh
 . ./loses_at_most.sh
@@ -27,6 +28,7 @@ if [ "$7" = confluent ]; then
   . ./confluent/accepted.sh
   . ./confluent/reason.sh
   . ./confluent/lags.sh
+  . ./confluent/syncs_acls.sh
   . ./confluent/ask_why.sh
   . ./confluent/config_line.sh
 else
@@ -36,6 +38,7 @@ else
   . ./platform/accepted.sh
   . ./platform/reason.sh
   . ./platform/lags.sh
+  . ./platform/syncs_acls.sh
   . ./platform/ask_why.sh
   . ./platform/config_line.sh
 fi > "$configs"
