@@ -1,6 +1,7 @@
 package oncall
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -263,4 +264,51 @@ func TestWaitingReversalIsGivenUpBeforeTheHalfReturns(t *testing.T) {
 	p.produce(west, "orders", 5)
 	p.control("settle")
 	p.is(east, "dr", "orders", link.MirrorActive, 105)
+}
+
+func TestGuidePlansNothingAfterAFailedListing(t *testing.T) {
+	p, g := withKafkaLogs(t), readBlocks(t)
+	for _, block := range []string{g.failover, g.count, g.reverse, inlineCommand(t, "(confluent kafka link list")} {
+		for failing := range strings.Count(block, "confluent kafka") {
+			p.write("calls-so-far", "")
+			p.write("lost.json", "OLD COUNT")
+			tools := fmt.Sprintf(`confluent() { echo >> calls-so-far; [ $(($(wc -l < calls-so-far))) != %d ]; }
+				linkctl() { echo PLANNED >&2; false; }`, failing+1)
+			stdout, stderr, code := p.sh(tools + "\n" + strings.TrimPrefix(block, "set -e"))
+			if code == 0 || stdout+stderr != "" {
+				t.Errorf("%s\ngoes on after its listing %d has failed: exit code %d, %s%s", block, failing+1, code, stdout, stderr)
+			}
+		}
+	}
+}
+
+// The restore is done, but the other cluster's list of mirror topics, which shows that, is missing.
+func TestPlanAsksForAMissingListBeforeAConsent(t *testing.T) {
+	const (
+		plan      = "linkctl plan --goal mirror --link dr --cluster lkc-west --other other.json now.json lost.json"
+		listLinks = "confluent kafka link list --cluster lkc-east -o json"
+		listEast  = "confluent kafka mirror list --link dr --cluster lkc-east"
+	)
+	p, g := withKafkaLogs(t), readBlocks(t)
+	p.must(g.failover + g.count)
+	says := func(want, unwanted string) {
+		t.Helper()
+		if stdout, stderr, code := p.sh(plan); code != 1 || !strings.Contains(stdout+stderr, want) || strings.Contains(stdout+stderr, unwanted) {
+			t.Errorf("with %s: exit code %d, want %q and no %q in %s%s", p.file("other.json"), code, want, unwanted, stdout, stderr)
+		}
+	}
+
+	// An empty list is not a missing one.
+	for _, empty := range []string{"[]", "None found.", string(p.request("GET", east, "/links/dr/mirrors", ""))} {
+		p.write("other.json", p.must(listLinks)+empty)
+		says("--accept-loss", listEast)
+	}
+	p.write("other.json", string(p.request("GET", east, "/links", "")))
+	says("--accept-loss", listEast)
+
+	p.must(g.restore)
+	for _, links := range []string{p.must(listLinks), p.must(listLinks) + "[]" + string(p.request("GET", east, "/links", ""))} {
+		p.write("other.json", links)
+		says(listEast, "--accept-loss")
+	}
 }
