@@ -7,10 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/fsm"
+	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/kv"
 )
@@ -32,6 +35,9 @@ type auditLine struct {
 	Event    fsm.Event   `json:"event"`
 	From     fsm.State   `json:"from,omitempty"`
 	To       fsm.State   `json:"to,omitempty"`
+	// Set has each config with a new value, as NAME=VALUE, and Reset the names of those that are no longer set.
+	Set   []string `json:"set,omitempty"`
+	Reset []string `json:"reset,omitempty"`
 }
 
 // eventGap stands for changes that the store no longer had when the audit log asked for them.
@@ -93,11 +99,38 @@ func (a *auditLog) follow(ctx context.Context, cluster *store.Cluster) error {
 		}
 		t := e.Transition()
 		line := auditLine{Revision: e.Revision, At: e.At, Actor: e.Actor, Link: e.Link, Event: t.Event, From: t.From, To: t.To}
+		if e.NewLink != nil {
+			line.Set, line.Reset = changedConfigs(e.OldLink, e.NewLink) // a pause can come with a new address
+		}
 		if err := a.write(line); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// changedConfigs compares the configs of a link before and after a change. Secrets are null in both, so it can't see that
+// one was replaced.
+func changedConfigs(before, after *store.Link) (set, reset []string) {
+	old, current := configsOf(before), configsOf(after)
+	for _, name := range slices.Sorted(maps.Keys(current)) {
+		if was, wasSet := old[name]; !wasSet || !was.Value.Equal(current[name].Value) {
+			set = append(set, current[name].String()) // String hides a password in an address too
+		}
+		delete(old, name)
+	}
+	return set, slices.Sorted(maps.Keys(old))
+}
+
+// configsOf returns the configs by their names. A link that does not exist has none.
+func configsOf(l *store.Link) map[string]link.Config {
+	configs := map[string]link.Config{}
+	if l != nil {
+		for _, c := range l.Configs {
+			configs[c.Name] = c
+		}
+	}
+	return configs
 }
 
 // skipToNow goes on at the present revision, and notes a gap if a link has changed since the last line.

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -51,6 +52,66 @@ func TestALargeBodyIsRejected(t *testing.T) {
 	if want := store.APIError(store.ErrBodyTooLarge, edition); answer.Code != want.Status || answer.Body.String() != string(want.Body.AppendJSON(nil)) {
 		t.Errorf("the answer is %d %s, want that the body is too large", answer.Code, answer.Body)
 	}
+}
+
+func TestTheAuditLogHasTheConfigsThatChanged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		check := func(_ store.LinkResult, err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		west, err := store.New("west", memstore.New(nil), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		path := filepath.Join(t.TempDir(), "west.audit")
+		go func() {
+			if err := writeAudit(t.Context(), west, path); err != nil {
+				t.Error(err)
+			}
+		}()
+		synctest.Wait()
+
+		request := link.NewCreateRequest("bootstrap.servers", "east.example.com:9092", "acl.sync.ms", "7000")
+		check(west.CreateLink(t.Context(), "dr", request, &store.CreateLinkOptions{SkipRemote: true}))
+		for _, changes := range [][]link.ConfigChange{
+			{link.SetConfig("cluster.link.paused", "true"), link.SetConfig("bootstrap.servers", "north.example.com:9092")},
+			{link.SetConfig("ssl.key.password", "hunter2"), link.DeleteConfig("acl.sync.ms")},
+			{link.SetConfig("ssl.key.password", "hunter3")},
+		} {
+			check(west.AlterLinkConfigs(t.Context(), "dr", link.NewAlterConfigsRequest(changes...), nil))
+		}
+		check(store.LinkResult{}, west.DeleteLink(t.Context(), "dr", nil))
+		synctest.Wait()
+
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for encoded := range strings.Lines(string(text)) {
+			var line struct {
+				Event      string
+				Set, Reset []string
+			}
+			if err := json.Unmarshal([]byte(encoded), &line); err != nil {
+				t.Fatal(err)
+			}
+			got = append(got, fmt.Sprint(line))
+		}
+		want := []string{
+			"{create [acl.sync.ms=7000 bootstrap.servers=east.example.com:9092] []}",
+			"{pause [bootstrap.servers=north.example.com:9092 cluster.link.paused=true] []}",
+			"{alter-configs [ssl.key.password=null] [acl.sync.ms]}",
+			"{alter-configs [] []}", // a comparison can't show a replaced secret
+			"{delete [] []}",
+		}
+		if !slices.Equal(got, want) || strings.Contains(string(text), "hunter") {
+			t.Errorf("the audit log has\n%swant %q", text, want)
+		}
+	})
 }
 
 func TestTheAuditLogGoesOnAfterARestart(t *testing.T) {
