@@ -42,7 +42,7 @@ func (n *network) Dial(_ context.Context, l store.Link) (store.Peer, error) {
 			return n.callOffered(ctx, l.ID, request)
 		}
 
-		response, err := n.post(ctx, &l, "/peer", http.Header{}, request)
+		response, err := n.post(ctx, &l, "/peer", http.Header{}, request) // checks the status
 		if err != nil {
 			return nil, err
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
+	"github.com/clusterlink-go/clusterlink/validate"
 )
 
 // plane is a control plane that owns both clusters of its links.
@@ -82,6 +83,20 @@ var hooks = &store.Options{
 			fmt.Println(cmp.Or(e.NewLink, e.OldLink).ClusterID, e.Link, t)
 		}
 	},
+}
+
+func Example_checkPair() {
+	half := func(cluster string, configs ...string) *validate.Definition {
+		options := validate.Options{Name: "dr", LocalCluster: cluster, Edition: edition, Literal: true}
+		return &validate.Definition{Request: link.NewCreateRequest(configs...), Options: options}
+	}
+	west := half("west", "connection.mode", "INBOUND")
+	east := half("east", "link.mode", "SOURCE",
+		"bootstrap.servers", "west.example.com:9092", "local.security.protocol", "PLAINTEXT")
+
+	shape, problems := validate.CheckPair(west, east) // in the order of the creation
+	fmt.Println(shape, problems.Err())
+	// Output: source-initiated <nil>
 }
 
 func Example_apply() {
