@@ -249,8 +249,8 @@ func TestAllChecksRunInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		system := &slow{model: right(t)}
 		Run(t, system, nil)
-		if system.resets != 10 {
-			t.Errorf("two checks have played %d sequences, want 10", system.resets)
+		if system.resets != 11 {
+			t.Errorf("two checks have played %d sequences, want 5 each, and the one that changes a prefix", system.resets)
 		}
 	})
 }
