@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/hashicorp/go-multierror"
+
 	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store"
@@ -64,18 +66,23 @@ func TestEveryErrorHasOneAnswer(t *testing.T) {
 		"an id of a row":                {storedID, internal},
 		"an unknown error":              {errors.New("password=hunter2"), internal},
 
-		"a veto":                   {ownVeto{status: 403}, "403 403 Ask the owner."},
-		"a veto with a cause":      {ownVeto{403, invalid}, "403 403 Ask the owner."},
-		"a veto around a refusal":  {ownVeto{403, &store.Refusal{Kind: store.ErrLinkNotFound}}, "403 403 Ask the owner."},
-		"a rejection with 404":     {ownVeto{status: 404}, "404 404 Ask the owner."},
-		"a rejection with 200":     {ownVeto{status: 200}, ordinaryVeto + "row 17"},
-		"a rejection with 1000":    {ownVeto{status: 1000}, ordinaryVeto + "row 17"},
-		"a hook's veto":            {hook(ownVeto{status: 403}), "403 403 Ask the owner."},
-		"a hook's veto with 404":   {hook(ownVeto{status: 404}), ordinaryVeto + "row 17"},
-		"a hook's veto with 204":   {hook(ownVeto{status: 204}), ordinaryVeto + "row 17"},
-		"a hook that lacks a link": {hook(store.ErrLinkNotFound), ordinaryVeto + "store: link not found"},
-		"a hook's unknown error":   {hook(errors.New("password=hunter2")), internal},
-		"a hook's panic":           {&fsm.HookError{Hook: "after", Panic: "hunter2"}, internal},
+		"a veto":                              {ownVeto{status: 403}, "403 403 Ask the owner."},
+		"a veto with a cause":                 {ownVeto{403, invalid}, "403 403 Ask the owner."},
+		"a veto around a refusal":             {ownVeto{403, &store.Refusal{Kind: store.ErrLinkNotFound}}, "403 403 Ask the owner."},
+		"a rejection with 404":                {ownVeto{status: 404}, "404 404 Ask the owner."},
+		"a rejection with 200":                {ownVeto{status: 200}, ordinaryVeto + "row 17"},
+		"a rejection with 1000":               {ownVeto{status: 1000}, ordinaryVeto + "row 17"},
+		"a hook's veto":                       {hook(ownVeto{status: 403}), "403 403 Ask the owner."},
+		"a hook's veto with 404":              {hook(ownVeto{status: 404}), ordinaryVeto + "row 17"},
+		"a hook's veto with 204":              {hook(ownVeto{status: 204}), ordinaryVeto + "row 17"},
+		"a hook that lacks a link":            {hook(store.ErrLinkNotFound), ordinaryVeto + "store: link not found"},
+		"a hook's text around a missing link": {hook(fmt.Errorf("password=hunter2: %w", store.ErrLinkNotFound)), ordinaryVeto + "store: link not found"},
+		"a hook's text around a 404":          {hook(fmt.Errorf("password=hunter2: %w", ownVeto{status: 404})), ordinaryVeto + "row 17"},
+		"a hook's text beside a 404":          {hook(multierror.Append(errors.New("password=hunter2"), ownVeto{status: 404})), ordinaryVeto + "row 17"},
+		"a hook that finds a link":            {hook(fmt.Errorf("password=hunter2: %w", store.ErrLinkExists)), ordinaryVeto + "store: link exists already"},
+		"a hook that finds a name taken":      {hook(validate.NameTaken.Err("")), ordinaryVeto + "validate: A cluster link exists already with the provided link name (name-taken)"},
+		"a hook's unknown error":              {hook(errors.New("password=hunter2")), internal},
+		"a hook's panic":                      {&fsm.HookError{Hook: "after", Panic: "hunter2"}, internal},
 	} {
 		t.Run(name, func(t *testing.T) {
 			checkBothAnswers(t, c.err, c.want)
@@ -99,6 +106,7 @@ func TestTheAnswerToTheRejectionOfAdmitLink(t *testing.T) {
 		"no status":             {ownVeto{}, ordinaryVeto + "row 17"},
 		"a refusal with 404":    {missing, ordinaryVeto + "store: link not found: No standby."},
 		"a conflict with 404":   {validate.LinkMissing.Err(""), ordinaryVeto + "validate: The cluster link doesn't exist. (link-missing)"},
+		"a link that exists":    {store.ErrLinkExists, ordinaryVeto + "store: link exists already"},
 		"an error of the store": {fmt.Errorf("no standby: %w", store.ErrLinkNotFound), ordinaryVeto + "no standby: store: link not found"},
 	} {
 		t.Run(name, func(t *testing.T) {
