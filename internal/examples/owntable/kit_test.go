@@ -45,7 +45,7 @@ func (y system) Settle(context.Context) error {
 	for _, s := range y {
 		for _, row := range s.Table.Rows() {
 			for range 5 {
-				if err := s.Report(row.Identity.Name, y.probe(s, &row)); err != nil {
+				if err := s.Report(row, y.probe(s, &row)); err != nil {
 					return err
 				}
 			}
@@ -60,7 +60,7 @@ func (y system) probe(s *Server, row *Row) fsm.LinkEvent {
 	mayBeRemote := func(id string) bool { return half.RemoteClusterID == "" || half.RemoteClusterID == id }
 	if half.ConnectionMode == link.ConnectionInbound {
 		for id, peer := range y {
-			if peer != s && mayBeRemote(id) && peer.Table.Identity(half.Name).ID == half.ID {
+			if peer != s && mayBeRemote(id) && peer.Table.Row(half.Name).Identity.ID == half.ID {
 				return fsm.LinkEvent{Name: fsm.EventProbeOK}
 			}
 		}

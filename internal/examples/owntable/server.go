@@ -106,12 +106,15 @@ func (e protectedError) Answer() (int, link.ErrorBody) {
 	return 403, link.ErrorBody{ErrorCode: 403, Message: e.Error()}
 }
 
-// Report takes the result of a probe, an error of the connection, or a repair.
-func (s *Server) Report(name string, e fsm.LinkEvent) error {
+// Report takes the result of a probe, an error of the connection, or a repair. probed is the row as it was read before.
+func (s *Server) Report(probed Row, e fsm.LinkEvent) error {
 	return s.Table.Transact(func(tx *Tx) error {
-		row, err := tx.Get(name)
+		row, err := tx.Get(probed.Identity.Name)
 		if err != nil {
 			return err
+		}
+		if row.Serial != probed.Serial { // the probed link was deleted, and this one has only its name
+			return validate.LinkMissing.Err(probed.Identity.Name)
 		}
 		return s.fire(tx, row, e, fsm.LinkObservation{}, false)
 	})
@@ -140,5 +143,5 @@ func (s *Server) fire(tx *Tx, row Row, e fsm.LinkEvent, seen fsm.LinkObservation
 
 // Describe answers another cluster that creates a half of this name.
 func (s *Server) Describe(name string) validate.Observation {
-	return validate.Observation{RemoteClusterID: s.Cluster.ID, RemoteHalf: s.Table.Identity(name)}
+	return validate.Observation{RemoteClusterID: s.Cluster.ID, RemoteHalf: s.Table.Row(name).Identity}
 }

@@ -71,6 +71,28 @@ func TestConcurrentChangesAreAllKept(t *testing.T) {
 	}
 }
 
+func TestALateReportMissesALinkThatWasCreatedAgain(t *testing.T) {
+	west := newWest(t)
+	request := link.NewCreateRequest("connection.mode", "INBOUND")
+	request.SourceClusterID, request.ClusterLinkID = "east", link.ID{1}.String()
+	q := link.Query{LinkName: "dr"}
+	if err := west.CreateLink(request, q); err != nil {
+		t.Fatal(err)
+	}
+	probed := west.Table.Row("dr")
+	if err := errors.Join(west.DeleteLink("dr", q), west.CreateLink(request, q)); err != nil {
+		t.Fatal(err)
+	}
+
+	err := west.Report(probed, fsm.LinkEvent{Name: fsm.EventProbeFailed})
+	if status, _ := link.AnswerTo(err); status != 404 {
+		t.Errorf("the report has the error %v, want that the link is missing", err)
+	}
+	if got := west.Table.Row("dr"); got.Identity != probed.Identity || got.Half.State.Failures != 0 {
+		t.Errorf("the new link is %+v with %d failures, want %+v with none", got.Identity, got.Half.State.Failures, probed.Identity)
+	}
+}
+
 // With a database, these rows would be of transactions that Draft.Admit could not see.
 func TestTheIndexesRejectWhatIsTaken(t *testing.T) {
 	first := validate.Identity{Name: "dr", ID: link.ID{1}, Prefix: "east."}

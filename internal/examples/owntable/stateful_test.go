@@ -193,7 +193,7 @@ func (d *duel) report(t *rapid.T) {
 
 		e := fsmtest.LinkReportsIn(before.State).Draw(t, "report")
 		_, want := model.ReportLink(t.Context(), h.name, e, nil)
-		if got := d.servers[h.cluster].Report(h.name, e); (got == nil) != (want == nil) {
+		if got := d.servers[h.cluster].Report(d.servers[h.cluster].Table.Row(h.name), e); (got == nil) != (want == nil) {
 			t.Fatalf("the report has the error %v, want %v", got, want)
 		}
 		d.compareLinks(t)

@@ -12,6 +12,9 @@ import (
 
 // Row is all that is stored about a link.
 type Row struct {
+	// Serial is a number that the table never gives to another row. A link id is not enough for that, because a half that
+	// is created again gets its old id from the other half.
+	Serial   int64
 	Identity validate.Identity
 	Configs  []link.Config
 	Half     fsm.Half
@@ -19,6 +22,7 @@ type Row struct {
 
 // columns are a row as a database has it. encoding/json keeps all of identity and half.
 type columns struct {
+	serial   int64
 	identity validate.Identity
 	configs  []byte // with the secrets, so encrypt this column
 	half     fsm.Half
@@ -26,11 +30,11 @@ type columns struct {
 
 func (r Row) columns() columns {
 	configs := (&link.CreateRequest{Configs: r.Configs}).AppendJSON(nil) // json.Marshal would lose the secrets
-	return columns{r.Identity, configs, r.Half}
+	return columns{r.Serial, r.Identity, configs, r.Half}
 }
 
 func (c columns) row() Row {
-	return Row{c.identity, link.DecodeCreateRequest(c.configs).Configs, c.half}
+	return Row{c.serial, c.identity, link.DecodeCreateRequest(c.configs).Configs, c.half}
 }
 
 // Table stands for a table of your database with three unique indexes: on the name, on the prefix unless that is
@@ -43,9 +47,10 @@ type Table struct {
 
 // Tx is a transaction. It has no rollback, so write last.
 type Tx struct {
-	rows     map[string]columns
-	byPrefix map[string]string
-	byID     map[link.ID]string
+	rows       map[string]columns
+	byPrefix   map[string]string
+	byID       map[link.ID]string
+	lastSerial int64
 }
 
 // Transact runs a transaction.
@@ -53,7 +58,7 @@ func (t *Table) Transact(do func(*Tx) error) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.tx.rows == nil {
-		t.tx = Tx{map[string]columns{}, map[string]string{}, map[link.ID]string{}}
+		t.tx = Tx{rows: map[string]columns{}, byPrefix: map[string]string{}, byID: map[link.ID]string{}}
 	}
 	return do(&t.tx)
 }
@@ -68,11 +73,11 @@ func (t *Table) Rows() (rows []Row) {
 	return rows
 }
 
-// Identity returns the identity of a link, which is zero if there is no such link.
-func (t *Table) Identity(name string) validate.Identity {
+// Row returns the row of a link, whose Identity is zero if there is no such link.
+func (t *Table) Row(name string) Row {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.tx.rows[name].identity
+	return t.tx.rows[name].row()
 }
 
 // Get reads a row, and locks it until the transaction ends, as SELECT ... FOR UPDATE does.
@@ -93,11 +98,13 @@ func (tx *Tx) Identities(yield func(validate.Identity) bool) {
 	}
 }
 
-// Insert adds a row.
+// Insert adds a row with the next serial.
 func (tx *Tx) Insert(row Row) error {
 	if _, exists := tx.rows[row.Identity.Name]; exists {
 		return validate.NameTaken.Err(row.Identity.Name)
 	}
+	tx.lastSerial++
+	row.Serial = tx.lastSerial
 	return tx.Update(row)
 }
 
