@@ -137,6 +137,9 @@ type selection struct {
 // maxInexact is how many exclusions without a filter are compared with the included names.
 const maxInexact = 100
 
+// withoutFilters says what a link does that has no filter for topics, or none for groups.
+var withoutFilters = map[string]string{"topics": "copies no topic", "groups": "syncs the offsets of no group"}
+
 // newSelection converts the lists. Apart from internal topics and bare dots, the filters match no name that the
 // lists don't select. what is topics or groups.
 func newSelection(what string, includes, excludes []string) *selection {
@@ -153,6 +156,9 @@ func newSelection(what string, includes, excludes []string) *selection {
 	}
 
 	hadIncludes := len(s.included) > 0
+	if !hadIncludes && len(s.onInclude) > 0 {
+		s.onInclude[len(s.onInclude)-1] += ", and the link " + withoutFilters[what]
+	}
 
 	inexact := 0
 	for _, expression := range excludes {

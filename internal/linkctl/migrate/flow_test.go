@@ -20,6 +20,7 @@ const (
 	// exactFlow has a counterpart for everything.
 	exactFlow = oneFlow + sameNames + "sync.topic.acls.enabled=false\ntopics=orders\n"
 
+	noFilter     = "a link's filters match only whole names and prefixes, so "
 	topicFilters = "auto.create.mirror.topics.filters"
 	absent       = "(absent)"
 )
@@ -127,6 +128,10 @@ func TestFlowToLink(t *testing.T) {
 		{"expression that leaves no topic", exactFlow + "topics=.*\ntopics.exclude=.*connect.*", outcome{off(topicFilters), []string{
 			inexact + "can't skip .*connect.*, and includes only whole names; add the names that it should copy, because now the exclusions leave no topic",
 		}}},
+		{"no expression with a filter", exactFlow + "topics=(?!tmp).*", outcome{off(topicFilters), []string{"topics: " + noFilter + "(?!tmp).* was not converted, and the link copies no topic"}}},
+		{"no expression of groups with a filter", exactFlow + syncOffsets + "groups=a[bc]\ngroups.exclude=", outcome{
+			off("consumer.offset.sync.enable"), []string{"groups: " + noFilter + "a[bc] was not converted, and the link syncs the offsets of no group"},
+		}},
 		{"exclusion of everything", exactFlow + "topics.exclude=.*", outcome{off(topicFilters), []string{"topics.exclude: the exclusions leave no topic"}}},
 		{"exclusion of the only name", exactFlow + "topics.exclude=.*ers", outcome{off(topicFilters), []string{"topics.exclude: the exclusions leave no topic"}}},
 		{"exclusion of the only prefix", exactFlow + "topics=pay-.*\ntopics.exclude=pay.*", outcome{notes: []string{"topics.exclude: the exclusions leave no topic"}}},
