@@ -85,6 +85,7 @@ func within(inner escaping, outer *strings.Replacer) escaping {
 
 var (
 	inJSON         = withBackslashes(`"\`, "\"\"\\\\//\bb\ff\nn\rr\tt", inUTF16)
+	inDamagedJSON  = withBackslashes(`"\`, "\"\"\\\\\nn$$&&''``", inUTF16)
 	inYAML         = withBackslashes(`"\`, "\"\"\\\\//\bb\ff\nn\rr\tt\x1be  \u00a0_\u2028L", upTo(0xff, `\x%02X`), upTo(0xffff, `\u%04X`), upTo(0x10ffff, `\U%08x`))
 	inHCL          = withBackslashes(`"\{`, "\"\"\\\\\nn\rr\tt", upTo(0xffff, `\u%04X`), upTo(0x10ffff, `\U%08x`))
 	inProperties   = withBackslashes(`\ `, "\\\\\ff\nn\rr\tt  ==::##!!&&ZZ", inUTF16)
@@ -94,8 +95,11 @@ var (
 )
 
 func inBareWord(c rune) []string {
-	if c == '\n' || c == '\u00a0' { // the reader ends a word at a bare no-break space, and only the rest of that line is hidden
-		return []string{"'" + string(c) + "'"}
+	switch c {
+	case '\n':
+		return []string{"'\n'"}
+	case '\u00a0': // the reader ends a word at a bare one, but a shell does not
+		return []string{"'\u00a0'", "\u00a0"}
 	}
 	return []string{`\` + string(c)}
 }
@@ -113,6 +117,8 @@ var escapedSecrets = func() []struct {
 		create   = "confluent kafka link create dr --source-cluster east --source-api-key key --source-api-secret "
 		config   = " --config acl.sync.ms=5s\n"
 		curl     = "curl -X POST http://localhost/kafka/v3/clusters/west/links?link_name=dr -d "
+		reversed = `{"value":"SECRET","name":"ssl.key.password"}`
+		failover = " -X POST http://localhost/kafka/v3/clusters/west/links/dr/mirrors:failover -d '{}'\n"
 	)
 	shellEscapes := strings.NewReplacer(`"`, `\"`, `\`, `\\`, `$`, `\$`, "`", "\\`")
 	return []struct {
@@ -124,6 +130,9 @@ var escapedSecrets = func() []struct {
 		{"a.json", `{"configs":[{"value":"SECRET","name":"own"},` + wrong + "]}", inJSON},
 		{"a.json", `{"configs":[` + password + " " + wrong + "]}", inJSON},
 		{"a.json", `{"configs":[` + wrong + " " + password + "]}", inJSON},
+		{"a.json", `{"configs":[` + wrong + " " + reversed + "]}", inJSON},
+		{"a.json", `{"configs":[` + reversed + "," + wrong + "]}", inDamagedJSON},
+		{"a.json", `{"configs":[` + password + "," + wrong + "]}", inDamagedJSON},
 		{"a.yaml", resource + `{ssl.key.password: "SECRET", acl.sync.ms: 5s}`, inYAML},
 		{"a.yaml", resource + `{own: !!str "SECRET", acl.sync.ms: 5s}`, inYAML},
 		{"a.yaml", resource + `{own: 'SECRET', acl.sync.ms: 5s}`, replacing(map[rune][]string{'\'': {"''"}, '\n': {"\n\n    "}, '\b': {""}, '\f': {""}, '\r': {""}, '\x1b': {""}, '\u2028': {""}})},
@@ -138,6 +147,16 @@ var escapedSecrets = func() []struct {
 		{"a.sh", create + `$'SECRET'` + config, inDollarQuotes},
 		{"a.sh", create + `SECRET` + config, inBareWord},
 		{"a.sh", `PASSWORD='SECRET' confluent kafka link create dr` + config, inSingleQuotes},
+		{"a.sh", `curl -H "Authorization: Bearer SECRET"` + failover, inDoubleQuotes},
+		{"a.sh", `curl --header 'authorization: Basic SECRET'` + failover, inSingleQuotes},
+		{"a.sh", `curl -H "X-Api-Key: "$'SECRET'` + failover, inDollarQuotes},
+		{"a.sh", `curl -H Authorization:\ Bearer\ SECRET` + failover, inBareWord},
+		{"a.sh", `curl -u key:"SECRET"` + failover, inDoubleQuotes},
+		{"a.sh", `curl -u key:'SECRET'` + failover, inSingleQuotes},
+		{"a.sh", `curl -u "$KEY:SECRET"` + failover, inDoubleQuotes},
+		{"a.sh", `curl -sukey:$'SECRET'` + failover, inDollarQuotes},
+		{"a.sh", `curl --user "key":SECRET` + failover, inBareWord},
+		{"a.sh", `curl --oauth2-bearer 'SECRET'` + failover, inSingleQuotes},
 		{"a.sh", curl + `'{"configs":[` + password + "," + wrong + "]}'\n", within(inJSON, strings.NewReplacer(`'`, `'\''`))},
 		{"a.sh", curl + `"` + shellEscapes.Replace(`{"configs":[`+password+","+wrong+"]}") + "\"\n", within(inJSON, shellEscapes)},
 	}

@@ -93,6 +93,9 @@ func (o *Operation) show(t *redact.Text) {
 	for _, n := range o.names {
 		t.Show(n.Offset, n.Name, "name")
 	}
+	if o.AlterMirrors != nil {
+		t.Pattern(o.Offset(patternPointer), o.AlterMirrors.Pattern)
+	}
 	t.Findings(o.Findings)
 	configs := make([]link.Config, len(o.Changes))
 	for k, c := range o.Changes {

@@ -93,7 +93,7 @@ resource "null_resource" "a" {
   provisioner "‹local-exec›" {
     working_dir = "scripts"
     command     = <<‹-EOT›
-      curl -u "swordfish" -H "‹Authorization›: ‹swordfish$›{local.auth}" -H "Content-Type: application/json" "${var.rest}‹/kafka/v3/clusters/lkc-1/links?link_name›=west" \
+      curl -u "swordfish" -H "‹Authorization›: ‹swordfish${local.auth}›" -H "Content-Type: application/json" "${var.rest}‹/kafka/v3/clusters/lkc-1/links?link_name›=west" \
         -d '{"configs":[{"name":"link.mode","value":"SOURCE"},{"name":"ssl.key.password","value":"swordfish"}]}'
     EOT
   }
@@ -163,6 +163,16 @@ func TestPublicBroken(t *testing.T) {
 	} {
 		if got := shownOf(tt.data, tt.f); got != tt.want {
 			t.Errorf("%s\ngot  %s\nwant %s", tt.data, got, tt.want)
+		}
+	}
+}
+
+// Of a pattern, a lookaround is shown, but no more of its words.
+func TestPublicLookaround(t *testing.T) {
+	const command = `curl -X POST "$U/kafka/v3/clusters/lkc-1/links/dr/mirrors:failover" -d '{"mirror_topic_name_pattern":"`
+	for pattern, want := range map[string]string{`(?!hunter).*`: `(?!_).*`, `.*(?<!hunter)`: `.*(?<!_)`} {
+		if got := shownOf(command+pattern+`"}'`, CLI); !strings.HasSuffix(got, `"`+want+`"}'`) {
+			t.Errorf("%s is shown in %s, want %s", pattern, got, want)
 		}
 	}
 }

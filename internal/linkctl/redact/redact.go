@@ -30,6 +30,7 @@ func New(data []byte) *Text {
 	t := &Text{data: data, shown: make([]visibility, len(data))}
 	t.words()
 	t.hideQuotedSecrets()
+	t.hideSecretWords()
 	return t
 }
 
@@ -69,6 +70,7 @@ func (t *Text) words() {
 			key = before
 		}
 		switch {
+		case word[0] == '$' && at > 0 && t.data[at-1] == '\\': // an escaped dollar sign begins no reference
 		case strings.TrimFunc(word, IsSign) == "", slices.Contains(literals, word), isReference(word), len(word) == len("-x") && name != word:
 			t.set(at, len(word), shownByte)
 		case address.MatchString(word):
@@ -171,7 +173,7 @@ func (t *Text) configName(at link.Offset, name string) {
 	from = t.end(from, key)
 	end, unmatched := match(t.data, from, rest)
 	if unmatched != "" {
-		t.unended = append(t.unended, unendedSecret{end, 1})
+		t.unended = append(t.unended, unendedSecret{at: end, lines: 1})
 	}
 	if end > from {
 		t.set(from+1, end-from-1, secretByte) // the separator stays
@@ -192,6 +194,20 @@ func (t *Text) Show(at link.Offset, value, key string) {
 		t.value(key, from, value)
 	default:
 		t.set(from, end-from, hiddenByte)
+	}
+}
+
+// lookaround matches the start of a lookahead or a lookbehind.
+var lookaround = regexp.MustCompile(`\(\?<?[!=]`)
+
+// Pattern shows the signs that begin the lookarounds of a regular expression, if it is in the file at its offset.
+func (t *Text) Pattern(at link.Offset, pattern string) {
+	from := t.begin(at)
+	if from < 0 {
+		return
+	}
+	for _, m := range lookaround.FindAllIndex(t.data[from:max(from, t.end(from, pattern))], -1) {
+		t.set(from+m[0], m[1]-m[0], shownByte)
 	}
 }
 

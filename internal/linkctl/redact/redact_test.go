@@ -59,6 +59,7 @@ func TestASecretEndsWhereItsEscapesDo(t *testing.T) {
 		{"an unknown escape in a continued line", "a\\cA\\\n &$b\nlink.mode", "a\x01&$b", "_\n_\nlink.mode"},
 		{"an unknown part in a block", "<<EOT\n&${a}\n$b\nlink.mode", "&x\n$b", "_\n_\nlink.mode"},
 		{"a no-break space", "a\u00a0\\&$b link.mode\nlink.mode", "a", "_\nlink.mode"},
+		{"a no-break space before more lines", "a\u00a0'&\n$b\n'true\nlink.mode", "a", "_\n_\n_\nlink.mode"},
 		{"a variable", `"$PASSWORD" link.mode`, "a&b", `"$PASSWORD" link.mode`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -90,8 +91,44 @@ func TestAQuotedSecretIsHiddenWithoutAReader(t *testing.T) {
 	}
 }
 
+func TestACredentialInAShellWordIsHiddenWhole(t *testing.T) {
+	for text, want := range map[string]string{
+		`curl -u key:"a\$b" link.mode`:                     `curl -u _ link.mode`,
+		`curl -u key:'a\' link.mode`:                       `curl -u _ link.mode`,
+		"curl -u \\\n key:'a\n&$b' link.mode":              "curl -u \\\n _ link.mode",
+		"curl -u key:'a &$b true\nlink.mode":               "curl -u _\nlink.mode",
+		`curl -u key:\"a &$b\" true`:                       `curl -u _`,
+		`curl -u "$KEY":"$SECRET" link.mode`:               `curl -u "$KEY":"$SECRET" link.mode`,
+		`curl -u \"$KEY:$SECRET\" link.mode`:               `curl -u \"$KEY:$SECRET\" link.mode`,
+		`curl -H "Authorization: Bearer a\$b" link.mode`:   `curl -H "_: _" link.mode`,
+		`curl -H 'Authorization: Bearer $b' link.mode`:     `curl -H '_: _' link.mode`,
+		`curl -H "Authorization: Bearer $TOKEN" link.mode`: `curl -H "_: _ $TOKEN" link.mode`,
+		"echo \"curl -u a:b\"\ncurl -u c:\"d &$e\"\ntrue":  "echo \"_ -u _\ntrue",
+	} {
+		if got := New([]byte(text)).String(); got != want {
+			t.Errorf("%q is shown as %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestDamagedAndUnknownPlacesShowNoPartOfASecret(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"value":"a\$b&true","name":"own"}`:            `{"value":"_","name":"own"}`,
+		`{"value":"a"b&$c","name":"own"}`:               `{"value":"_","name":"own"}`,
+		`{"value":"a"b&$c true`:                         `{"value":"_`,
+		`{"name":"link.mode","value":"SOURCE" "value"}`: `{"name":"link.mode","value":"SOURCE" "value"}`,
+		`{"Authorization":"Bearer a&$b"}`:               `{"_":"_"}`,
+		`echo "a\$b"`:                                   `echo "_\_"`,
+	} {
+		if got := New([]byte(text)).String(); got != want {
+			t.Errorf("%q is shown as %q, want %q", text, got, want)
+		}
+	}
+}
+
 func FuzzConfig(f *testing.F) {
 	f.Add(`password="a\ud83d\udd11\x6\101'\''"`, "a\U0001F511\x06A'", 9)
+	f.Add("curl -u k:$'a\\''\"b -H \\\"Cookie: c\\\" --token 'd\u00a0\n", "d", 43)
 	f.Fuzz(func(t *testing.T, data, value string, at int) {
 		text := New([]byte(data))
 		at = max(at, 0) % (len(data) + 1)

@@ -53,7 +53,7 @@ func (t *Text) hideSecret(from int, value string) {
 	if bytes.Contains(t.data[from:end], []byte("\n")) { // the file has the value's line breaks as they are
 		lines += strings.Count(unmatched, "\n")
 	}
-	t.unended = append(t.unended, unendedSecret{end, lines})
+	t.unended = append(t.unended, unendedSecret{at: end, lines: lines})
 }
 
 // hideAfterOpening hides a value if it follows the [opening] at an index, and reports whether it does.
@@ -68,11 +68,13 @@ func (t *Text) hideAfterOpening(at int, value string) bool {
 	return false
 }
 
-// hideRestOfWord hides the rest of the line if a secret seems to end at a no-break space. A reader takes that for a pasted
-// blank, but for a shell the word goes on.
+// hideRestOfWord hides the rest of the word, and of its last line, if a secret seems to end at a no-break space. A reader takes
+// that for a pasted blank, but for a shell the word goes on.
 func (t *Text) hideRestOfWord(end int) {
-	if bytes.HasPrefix(bytes.TrimLeft(t.data[end:], quoting), []byte("\u00a0")) {
-		t.unended = append(t.unended, unendedSecret{end, 1})
+	if rest := bytes.TrimLeft(t.data[end:], quoting); bytes.HasPrefix(rest, []byte("\u00a0")) {
+		space := len(t.data) - len(rest)
+		t.set(end, space-end, secretByte)
+		t.unended = append(t.unended, unendedSecret{at: space, lines: 1, inWord: true})
 	}
 }
 
@@ -90,31 +92,39 @@ func (t *Text) isReferenceAt(at int, value string) bool {
 }
 
 // unendedSecret is a secret that goes on at an index, for some lines.
-type unendedSecret struct{ at, lines int }
+type unendedSecret struct {
+	at, lines int
+	// inWord means that the index is outside the quotes of a shell word, and that the lines count from that word's end.
+	inWord bool
+}
 
 // hideUnended hides the lines of the secrets whose ends are unknown, in one pass. A backslash continues a line.
 func (t *Text) hideUnended() {
 	slices.SortFunc(t.unended, func(a, b unendedSecret) int { return a.at - b.at })
-	next, lines := t.unended, 0
+	next, lines, endOfWord := t.unended, 0, 0
 	for at, c := range t.data {
 		for len(next) > 0 && next[0].at <= at {
 			lines = max(lines, next[0].lines)
+			if next[0].inWord && at >= endOfWord {
+				endOfWord = at + shellWordEnd(t.data[at:])
+			}
 			next = next[1:]
 		}
 		switch {
 		case lines == 0, c == '\r':
 		case c != '\n':
 			t.shown[at] = secretByte
-		case !bytes.HasSuffix(bytes.TrimSuffix(t.data[:at], []byte("\r")), []byte(`\`)):
+		case at >= endOfWord && !bytes.HasSuffix(bytes.TrimSuffix(t.data[:at], []byte("\r")), []byte(`\`)):
 			lines--
 		}
 	}
 }
 
 // beforeQuotedSecret matches the name of a secret up to the opening quote of its value, which may be escaped. The name is
-// a key, a flag, or that of a config in JSON. The last group is a whole value that has backslashes in place of quotes.
-var beforeQuotedSecret = regexp.MustCompile(`(?i)(?:` + userinfo.SecretNamePattern() +
-	`(?:\\*["'])?(?:\s*,\s*\\*"value\\*")?[ \t]*[:=][ \t]*(?:\w+\()?|(?:--[\w-]*(?:secret|password|token)|--user|\s-u)[ \t]+)` +
+// a key, a header or a flag, or the member "value" in JSON, whose config may be named later. The last group is a whole value that
+// has backslashes in place of quotes.
+var beforeQuotedSecret = regexp.MustCompile(`(?i)(?:(?:` + userinfo.SecretNamePattern() + `|` + secretHeaders + `|"value)` +
+	`(?:\\*["'])?[ \t]*[:=][ \t]*(?:\w+\()?|(?:--[\w-]*(?:secret|password|token)|--user|\s-u)[ \t]+)` +
 	`(?:\$?(\\*)(["'])|((?:[^\s"'\\]*\\[^\r\n])+[^\s"'\\]*))`)
 
 // hideQuotedSecrets hides the quoted values of secrets that no reader may report: those of a damaged file, of an overridden
@@ -124,6 +134,10 @@ func (t *Text) hideQuotedSecrets() {
 		m := beforeQuotedSecret.FindSubmatchIndex(t.data[at:])
 		if m == nil {
 			return
+		}
+		if t.data[at+m[0]] == '"' && followsPlainName(t.data[at:at+m[0]]) {
+			at += m[0] + 1
+			continue
 		}
 		if m[6] >= 0 {
 			t.set(at+m[6], m[7]-m[6], hiddenByte)
@@ -141,6 +155,19 @@ func (t *Text) hideQuotedSecrets() {
 	}
 }
 
+// nameOfConfig matches the member "name" at the end of a text.
+var nameOfConfig = regexp.MustCompile(`"name\\*"\s*:\s*\\*"([\w.]+)\\*"\s*,\s*\\*$`)
+
+// followsPlainName reports whether a text in JSON ends with the name of a config that has no secret.
+func followsPlainName(before []byte) bool {
+	const longest = 256
+	m := nameOfConfig.FindSubmatch(before[max(len(before)-longest, 0):])
+	return m != nil && secrecyOf(string(m[1])) >= plainKey
+}
+
+// afterValue has the characters that can follow a closing quote. Before any other, a quote may be a part of the value.
+const afterValue = whitespace + `,:;)}]"'\` + "`"
+
 // closingQuote returns the index of the quote that ends a text, with its backslashes, or else that of the line's end. The
 // opening quote had that many backslashes, because the text is within another one.
 func closingQuote(text []byte, backslashes int, quote byte) int {
@@ -155,7 +182,7 @@ func closingQuote(text []byte, backslashes int, quote byte) int {
 		case c != quote, run%(2*backslashes+2) != backslashes:
 		case at+1 < len(text) && strings.IndexByte(`"'`, text[at+1]) >= 0 && quote == '\'', bytes.HasPrefix(text[at:], []byte(`'\''`)):
 			at += len(text[at:]) - len(bytes.TrimLeft(text[at:], `"'\`)) - 1 // an apostrophe in YAML or in a shell
-		default:
+		case at+1 == len(text), strings.IndexByte(afterValue, text[at+1]) >= 0:
 			return at - backslashes
 		}
 		run = 0
