@@ -10,7 +10,7 @@ import (
 )
 
 // ErrRejected matches every [*TransitionError].
-var ErrRejected = failure.Rejected
+var ErrRejected = failure.ErrRejected
 
 // Verdict is the effect of an event: the [Outcome] that applies and, for a rejection,
 // the facts that caused it. The zero Verdict is invalid. It is a comparable value.

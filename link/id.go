@@ -107,4 +107,4 @@ type storedIDError struct{ cause error }
 func (e storedIDError) Error() string { return e.cause.Error() }
 func (e storedIDError) Unwrap() error { return e.cause }
 
-func (storedIDError) Answer() (int, ErrorBody) { return AnswerTo(failure.Record) }
+func (storedIDError) Answer() (int, ErrorBody) { return AnswerTo(failure.ErrRecord) }
