@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -109,19 +108,4 @@ func checkAlert(t *rapid.T, alert func(bool, fsm.HalfState, fsm.HalfState) bool)
 			}
 		},
 	})
-}
-
-func TestThePropertyFindsAnAlertThatIgnoresAResume(t *testing.T) {
-	drawAsForThePage(t)
-	setFlag(t, "rapid.shrinktime", "0s")
-	faulty := func(wasFiring bool, before, after fsm.HalfState) bool {
-		before.Paused = false
-		return myAlert(wasFiring, before, after)
-	}
-
-	failure := &failureLog{T: t}
-	rapid.Check(failure, func(t *rapid.T) { checkAlert(t, faulty) })
-	if want := "but firing is false"; !strings.Contains(failure.text, want) {
-		t.Errorf("the property reports %q, want a failure with %q", failure.text, want)
-	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/clusterlink-go/clusterlink/store"
@@ -41,37 +40,5 @@ func checkCreation(t testing.TB, send sendFunc, body []byte) {
 	read, _, err := send(t.Context(), "west", "GET", "/clusters/west/links/dr", nil)
 	if isStored := read == http.StatusOK; err != nil || isStored != isCreated {
 		t.Errorf("the creation gets %d, but a read gets %d, error %v", status, read, err)
-	}
-}
-
-func TestTheSeedsFindAServerThatAnswersWrongly(t *testing.T) {
-	for name, fault := range map[string]struct {
-		status, replacement int
-		want                string
-	}{
-		"it fails on a bad request":   {http.StatusBadRequest, http.StatusInternalServerError, "the creation gets 500"},
-		"it confirms a bad request":   {http.StatusBadRequest, http.StatusCreated, "the creation gets 201, but a read gets 404"},
-		"it can't show a stored link": {http.StatusOK, http.StatusInternalServerError, "but a read gets 500"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			failure := &failureLog{T: t}
-			for _, body := range validatetest.BodySeeds() {
-				send := myServer(t)
-				faulty := func(ctx context.Context, cluster, method, path string, body []byte) (int, []byte, error) {
-					status, answer, err := send(ctx, cluster, method, path, body)
-					if status == fault.status {
-						status = fault.replacement
-					}
-					return status, answer, err
-				}
-				checkCreation(failure, faulty, body)
-				if failure.Failed() {
-					break
-				}
-			}
-			if !strings.Contains(failure.text, fault.want) {
-				t.Errorf("the target reports %q, want %q", failure.text, fault.want)
-			}
-		})
 	}
 }

@@ -1,16 +1,20 @@
 package readme_test
 
 import (
+	"context"
 	"flag"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/clusterlink-go/clusterlink/fsm"
 	"github.com/clusterlink-go/clusterlink/link"
 	"github.com/clusterlink-go/clusterlink/store/clustertest"
 	"github.com/clusterlink-go/clusterlink/store/storetest"
+	"github.com/clusterlink-go/clusterlink/validate/validatetest"
 )
 
 // failureLog keeps the failure that rapid reports, instead of failing the test.
@@ -98,5 +102,52 @@ func TestTheKitFindsAStandbyThatKeepsReversals(t *testing.T) {
 	}
 	if want := `storetest.Scenario{Procedure: "failover", Unfinished: "reverse-and-start-mirror"}.Check(t, open)`; !strings.Contains(failure.log, want) {
 		t.Errorf("the kit logs %s, want %s", failure.log, want)
+	}
+}
+
+func TestThePropertyFindsAnAlertThatIgnoresAResume(t *testing.T) {
+	drawAsForThePage(t)
+	setFlag(t, "rapid.shrinktime", "0s")
+	faulty := func(wasFiring bool, before, after fsm.HalfState) bool {
+		before.Paused = false
+		return myAlert(wasFiring, before, after)
+	}
+
+	failure := &failureLog{T: t}
+	rapid.Check(failure, func(t *rapid.T) { checkAlert(t, faulty) })
+	if want := "but firing is false"; !strings.Contains(failure.text, want) {
+		t.Errorf("the property reports %q, want a failure with %q", failure.text, want)
+	}
+}
+
+func TestTheSeedsFindAServerThatAnswersWrongly(t *testing.T) {
+	for name, fault := range map[string]struct {
+		status, replacement int
+		want                string
+	}{
+		"it fails on a bad request":   {http.StatusBadRequest, http.StatusInternalServerError, "the creation gets 500"},
+		"it confirms a bad request":   {http.StatusBadRequest, http.StatusCreated, "the creation gets 201, but a read gets 404"},
+		"it can't show a stored link": {http.StatusOK, http.StatusInternalServerError, "but a read gets 500"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			failure := &failureLog{T: t}
+			for _, body := range validatetest.BodySeeds() {
+				send := myServer(t)
+				faulty := func(ctx context.Context, cluster, method, path string, body []byte) (int, []byte, error) {
+					status, answer, err := send(ctx, cluster, method, path, body)
+					if status == fault.status {
+						status = fault.replacement
+					}
+					return status, answer, err
+				}
+				checkCreation(failure, faulty, body)
+				if failure.Failed() {
+					break
+				}
+			}
+			if !strings.Contains(failure.text, fault.want) {
+				t.Errorf("the target reports %q, want %q", failure.text, fault.want)
+			}
+		})
 	}
 }
