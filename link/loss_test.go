@@ -10,7 +10,7 @@ import (
 func TestLossOf(t *testing.T) {
 	const (
 		removed = "the source topic has removed the offsets 3 to 4 of partition 0 before they were copied"
-		deleted = "it may have keys that the compacted source topic has deleted: it has been behind since 2000-01-01T00:00:00Z"
+		deleted = "it may have keys that the compacted source topic has deleted: it may have been behind since 2000-01-01T00:00:00Z"
 		hint    = "; request a failover to accept that, or delete the mirror topic and create it again."
 	)
 	for message, want := range map[string]link.LossKind{

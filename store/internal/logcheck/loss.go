@@ -267,7 +267,7 @@ func (c *Progress) suspect(s *store.CopyState, now time.Time, retention time.Dur
 	}
 
 	next.List, next.Found = slices.Concat(next.List, found), c.sourceEnds()
-	why := "it has been behind since " + since.UTC().Format(time.RFC3339)
+	why := "it may have been behind since " + since.UTC().Format(time.RFC3339)
 	if !since.After(longAgo) {
 		why = "compaction was switched on while no process watched the source"
 	}
