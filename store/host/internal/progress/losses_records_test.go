@@ -88,11 +88,13 @@ func (m *chainMirror) checkLossIsTrue(longestFault time.Duration) error {
 
 	own, source := m.server.logs.Snapshot(m.name).Partitions, m.source.logs.Snapshot(m.name).Partitions
 	// The second mirror topic of a chain can't tell a hole of the first from a gap that a short compaction has left.
-	mayHaveGaps := m.wasCompacted || m == m.mirrors[1] && m.mirrors[0].hadLoss
+	mayHaveGaps := m.wasCompacted || m.sourceHadLoss()
+	mayLookLate := longestFault >= m.shortestTombstones/3 || m.wasRepaired || m.wasShortenedInCrash
+	maySuspect := mayHaveGaps && mayLookLate || m.wasCompactedUnseen
 	for _, loss := range m.last.Copy.Losses.List {
 		p := &own[loss.Partition]
 		switch {
-		case loss.Kind == link.LossSuspected && (!mayHaveGaps || longestFault < m.shortestTombstones/3 && !m.wasRepaired) && !m.wasCompactedUnseen:
+		case loss.Kind == link.LossSuspected && !maySuspect:
 			return fmt.Errorf("no fault has lasted longer than %v", longestFault)
 		case loss.Kind != link.LossProved:
 		case loss.To > source[loss.Partition].Start:

@@ -20,6 +20,7 @@ import (
 	"github.com/clusterlink-go/clusterlink/store"
 	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
+	"github.com/clusterlink-go/clusterlink/store/kv"
 	"github.com/clusterlink-go/clusterlink/store/memstore"
 )
 
@@ -33,12 +34,14 @@ type chainServer struct {
 	backend *faultkv.Backend
 	process atomic.Pointer[chainProcess] // the last one, also if it has ended
 
-	// Set these before the first start. roundTrip is the time of a request for records or descriptions. offsets and onDrain
-	// may be nil. onDrain is called before each Drain, and again after one that has succeeded.
+	// Set these before the first start. roundTrip is the time of a request for records or descriptions. The last three
+	// may be nil. onDrain is called before each Drain, and again after one that has succeeded. onStored gets each version of a
+	// mirror topic that a running process stores.
 	log       host.Log
-	offsets   host.OffsetAdmin
 	roundTrip time.Duration
+	offsets   host.OffsetAdmin
 	onDrain   func(topic string, hasReturned bool)
+	onStored  func(*store.Mirror)
 
 	// These are faults of the cluster as a source.
 	isCutOff, closesConnections, isSlow, hasNewReplicas atomic.Bool
@@ -91,6 +94,13 @@ func (s *chainServer) start() {
 
 	ctx, cancel := context.WithCancel(s.t.Context())
 	var running sync.WaitGroup
+	if s.onStored != nil {
+		snapshot, err := p.host.Cluster().Snapshot(ctx)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		running.Go(func() { s.watch(ctx, p.host.Cluster(), snapshot.Revision) })
+	}
 	running.Go(func() { _ = p.host.Run(ctx, nil) }) // the checks notice a host that has ended
 	p.ctx = ctx
 	p.stop = func() {
@@ -98,6 +108,16 @@ func (s *chainServer) start() {
 		running.Wait()
 	}
 	s.process.Store(p)
+}
+
+func (s *chainServer) watch(ctx context.Context, cluster *store.Cluster, from kv.Revision) {
+	for event, err := range cluster.Watch(ctx, from) {
+		if err != nil {
+			s.t.Error(err)
+		} else if event.NewMirror != nil {
+			s.onStored(event.NewMirror)
+		}
+	}
 }
 
 // crash ends the process without a last write.

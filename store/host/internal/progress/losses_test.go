@@ -49,6 +49,8 @@ type relay struct {
 	written int
 	// lacksReplicas is set while a acknowledges records beyond the high watermark.
 	lacksReplicas bool
+	// crashed is the server that is down after a crash, or nil.
+	crashed *chainServer
 	// isCalm is set when producers, retention and cleaners have stopped for good.
 	isCalm bool
 	// longestFault is the longest time for which a topic may have been behind.
@@ -65,6 +67,8 @@ type chainTopic struct {
 	wasCompacted       bool
 	// wasCompactedUnseen is set if compaction was switched on during a fault. After a restart, a host can't tell when.
 	wasCompactedUnseen bool
+	// hadLossOnB is set once b has stored a proved or suspected loss. Its retention can end that between two observations.
+	hadLossOnB atomic.Bool
 	// history has all records by partition, also those beyond the high watermark.
 	history [2][]fakeplane.Record
 	mirrors [2]*chainMirror
@@ -78,14 +82,28 @@ type chainMirror struct {
 	requested [][]fakeplane.Record
 	// last is the mirror topic as it was last seen before it stopped.
 	last store.Mirror
-	// hadLoss is set once it has had a proved or suspected loss.
-	hadLoss, isAccepted, wasRepaired, isDone bool
+	// wasShortenedInCrash is set if delete.retention.ms was lowered while its server was down after a crash. The stored time of
+	// its last complete copy can then be a quarter of the earlier value old; see [host.Job.CheckGap].
+	wasShortenedInCrash bool
+
+	isAccepted, wasRepaired, isDone bool
 }
 
 func newRelay(t *testing.T, seed uint64, events *eventCounts) *relay {
 	all := map[string]*chainServer{}
 	ch := &relay{t: t, rand: rand.New(rand.NewPCG(seed, 41)), events: events}
 	ch.a, ch.b, ch.c = newChainServer(t, "a", all), newChainServer(t, "b", all), newChainServer(t, "c", all)
+	topics := map[string]*chainTopic{}
+	for i := range 6 {
+		topic := &chainTopic{name: fmt.Sprint("t", i)}
+		topic.mirrors = [2]*chainMirror{{chainTopic: topic, server: ch.b, source: ch.a, link: "ab"}, {chainTopic: topic, server: ch.c, source: ch.b, link: "bc"}}
+		ch.topics, topics[topic.name] = append(ch.topics, topic), topic
+	}
+	ch.b.onStored = func(m *store.Mirror) {
+		if m.Copy.Loss != "" {
+			topics[m.Topic].hadLossOnB.Store(true)
+		}
+	}
 	for _, s := range ch.servers() {
 		s.start()
 	}
@@ -96,10 +114,7 @@ func newRelay(t *testing.T, seed uint64, events *eventCounts) *relay {
 		_, err := all[half[0]].cluster().CreateLink(t.Context(), half[1], request, nil)
 		ch.must(err)
 	}
-	for i := range 6 {
-		topic := &chainTopic{name: fmt.Sprint("t", i)}
-		topic.mirrors = [2]*chainMirror{{chainTopic: topic, server: ch.b, source: ch.a, link: "ab"}, {chainTopic: topic, server: ch.c, source: ch.b, link: "bc"}}
-		ch.topics = append(ch.topics, topic)
+	for _, topic := range ch.topics {
 		ch.a.write(topic.name, func(*fakeplane.Topic) { ch.a.logs.Create(topic.name, 2) })
 		ch.changeConfigs(topic)
 	}
@@ -154,6 +169,9 @@ func (ch *relay) must(err error) {
 func pickOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
 func (m *chainMirror) String() string { return m.name + " on " + m.server.id }
+
+// sourceHadLoss reports whether the topic may have copied the loss of another mirror topic.
+func (m *chainMirror) sourceHadLoss() bool { return m == m.mirrors[1] && m.hadLossOnB.Load() }
 
 // changeConfigs draws the retention and the compaction of a topic of a. Between two calls, the hosts must be able to read
 // them: what they can't have seen is a documented limit.
@@ -254,9 +272,13 @@ var chainFaults = []struct {
 		destination.process.Load().stop()
 		return destination.start
 	}},
-	{"a crash", func(_ *relay, _, destination *chainServer, _ string) func() {
+	{"a crash", func(ch *relay, _, destination *chainServer, _ string) func() {
 		destination.crash()
-		return destination.start
+		ch.crashed = destination
+		return func() {
+			ch.crashed = nil
+			destination.start()
+		}
 	}},
 	{"too few replicas", func(ch *relay, _, _ *chainServer, _ string) func() {
 		ch.lacksReplicas = true
@@ -347,9 +369,15 @@ func (ch *relay) repairSome() {
 func (ch *relay) changeSomeConfigs() {
 	for _, topic := range ch.topics {
 		if ch.rand.IntN(6) == 0 && !topic.mirrors[0].isDone {
-			wasOff := !ch.a.logs.Snapshot(topic.name).Info.Compacted
+			before := ch.a.logs.Snapshot(topic.name).Info
 			ch.changeConfigs(topic)
-			topic.wasCompactedUnseen = topic.wasCompactedUnseen || wasOff && ch.a.logs.Snapshot(topic.name).Info.Compacted
+			after := ch.a.logs.Snapshot(topic.name).Info
+
+			topic.wasCompactedUnseen = topic.wasCompactedUnseen || !before.Compacted && after.Compacted
+			isShortened := before.Compacted && after.Compacted && after.TombstoneRetention < before.TombstoneRetention
+			for _, m := range topic.mirrors {
+				m.wasShortenedInCrash = m.wasShortenedInCrash || isShortened && m.server == ch.crashed
+			}
 		}
 	}
 }
@@ -509,7 +537,7 @@ func (ch *relay) observe() {
 			}
 			m.requested = nil
 		}
-		m.last, m.hadLoss = stored, m.hadLoss || stored.Copy.Loss != ""
+		m.last = stored
 		if err := m.checkLossIsTrue(ch.longestFault); err != nil {
 			ch.failf("%v has the loss %q, but %v", m, stored.Copy.Loss, err)
 		}
@@ -527,7 +555,7 @@ func (ch *relay) checkStopped(m *chainMirror, cause fsm.StopCause) {
 
 	err := m.checkAcknowledged()
 	// A loss is not passed along a chain: c is a true copy of b.
-	isFlawed := m.isAccepted || m == m.mirrors[1] && m.mirrors[0].hadLoss
+	isFlawed := m.isAccepted || m.sourceHadLoss()
 	if m.isAccepted {
 		ch.events.count(cause.String() + " after an acceptance")
 	}
