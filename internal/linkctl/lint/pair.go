@@ -198,7 +198,8 @@ func (c couple) addProblems(to map[*Definition]validate.Problems) {
 
 		// The order has rules of its own, and only the flags and files of commands have local.* configs by choice.
 		byTool := p.Code == "pair-local-unused" && (h.context.Declared || h.context.Resource != "")
-		if p.Code == pairOrder || byTool || onOneCluster && p.Code != oneCluster {
+		followsFromOneCluster := onOneCluster && p.Code != oneCluster
+		if p.Code == pairOrder || byTool || followsFromOneCluster {
 			continue
 		}
 		if h.isInstance() {
