@@ -88,7 +88,7 @@ func (s *Server) DeleteLink(name string, q link.Query) error {
 		if err != nil {
 			return err
 		}
-		if strings.HasPrefix(name, "prod-") && !q.Force { // the on-call engineer can still delete it
+		if strings.HasPrefix(name, "prod-") && !q.Force { // guards against a slip; any caller can force it
 			return protectedError{}
 		}
 		return s.fire(tx, row, fsm.LinkEvent{Name: fsm.EventDeleteLink}, fsm.LinkObservation{Unused: true}, q.ValidateOnly)
