@@ -46,6 +46,7 @@ func TestARejectedReplyKeepsItsProblems(t *testing.T) {
 func TestAMessageIsShortHoweverLongTheRequestIs(t *testing.T) {
 	const longestMessage = 1200
 	testsize.Checks(t, 10)
+	testsize.Soak(t, 3000)
 	w := newWorld(t, nil)
 	w.do(w.a, "POST links?link_name=L", fromBBody)
 
