@@ -147,6 +147,15 @@ func (c *Progress) CaughtUp() (oldest time.Time) {
 	return oldest
 }
 
+// MinRenewalPeriod is the least time between two writes that only renew a stored CaughtUp.
+const MinRenewalPeriod = time.Minute
+
+// RenewalDue returns the time from which a later CaughtUp is to replace that of s. It is stored so that a restarted host
+// can tell whether tombstones may have expired since, and stored seldom, because each report restarts the Fetch.
+func RenewalDue(s *store.CopyState) time.Time {
+	return s.CaughtUp.Add(max(s.TombstoneRetention/4, MinRenewalPeriod))
+}
+
 // IsBehind reports whether the last reading has found records to copy.
 func (c *Progress) IsBehind() bool {
 	return slices.ContainsFunc(c.Partitions, func(m Mark) bool { return m.isBehind })
