@@ -1,11 +1,13 @@
 package progress
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/clusterlink-go/clusterlink/link"
+	"github.com/clusterlink-go/clusterlink/store/host"
 	"github.com/clusterlink-go/clusterlink/store/host/internal/fakeplane"
 )
 
@@ -25,6 +27,34 @@ func (m *chainMirror) sourceRecords() (records [][]fakeplane.Record) {
 
 func hasOffset(records []fakeplane.Record, offset int64) bool {
 	return slices.ContainsFunc(records, func(r fakeplane.Record) bool { return r.Offset == offset })
+}
+
+// recordPlace is where a record of a topic is.
+type recordPlace struct {
+	partition int
+	offset    int64
+}
+
+// notingLog is the log of b. It fills chainTopic.copiedToB.
+type notingLog struct {
+	fakeplane.Stored
+	topics map[string]*chainTopic
+}
+
+func (l notingLog) Append(ctx context.Context, topic string, partition int, entries []host.Entry, end int64) error {
+	for _, e := range entries {
+		for offset := e.Offset; offset < e.Next(); offset++ {
+			l.topics[topic].copiedToB.Store(recordPlace{partition, offset}, true)
+		}
+	}
+	return l.Stored.Append(ctx, topic, partition, entries, end)
+}
+
+// wasLostBySource reports whether the topic is that of c, and b has never had a record and has stored a loss. A loss is not
+// passed along a chain: c is a true copy of b.
+func (m *chainMirror) wasLostBySource(partition int, r fakeplane.Record) bool {
+	_, wasCopied := m.copiedToB.Load(recordPlace{partition, r.Offset})
+	return m.sourceHadLoss() && !wasCopied
 }
 
 // checkAcknowledged returns an error if the topic lacks a record that its source had at the request and still has. Its own
@@ -48,7 +78,8 @@ func (m *chainMirror) checkNoHole() error {
 	for n, own := range m.server.logs.Snapshot(m.name).Partitions {
 		for _, r := range m.history[n][own.Start:own.End] {
 			isReplaced := slices.ContainsFunc(m.history[n][r.Offset+1:], func(later fakeplane.Record) bool { return later.Key == r.Key })
-			if !hasOffset(own.Records, r.Offset) && !(m.wasCompacted && (r.Tombstone || isReplaced)) {
+			mayBeCleaned := m.wasCompacted && (r.Tombstone || isReplaced)
+			if !hasOffset(own.Records, r.Offset) && !mayBeCleaned && !m.wasLostBySource(n, r) {
 				return fmt.Errorf("partition %d, from %d to %d, has a hole at %d", n, own.Start, own.End, r.Offset)
 			}
 		}
@@ -68,7 +99,7 @@ func (m *chainMirror) checkNoDeletedKey() error {
 			kept[r.Key] = r
 		}
 		for key, r := range kept {
-			if !r.Tombstone && written[key].Tombstone {
+			if !r.Tombstone && written[key].Tombstone && !m.wasLostBySource(n, written[key]) {
 				return fmt.Errorf("partition %d has the key %s of offset %d, which offset %d has deleted", n, key, r.Offset, written[key].Offset)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -69,6 +70,8 @@ type chainTopic struct {
 	wasCompactedUnseen bool
 	// hadLossOnB is set once b has stored a proved or suspected loss. Its retention can end that between two observations.
 	hadLossOnB atomic.Bool
+	// copiedToB has each [recordPlace] at which b has ever had a record.
+	copiedToB sync.Map
 	// history has all records by partition, also those beyond the high watermark.
 	history [2][]fakeplane.Record
 	mirrors [2]*chainMirror
@@ -83,7 +86,8 @@ type chainMirror struct {
 	// last is the mirror topic as it was last seen before it stopped.
 	last store.Mirror
 	// wasShortenedInCrash is set if delete.retention.ms was lowered while its server was down after a crash. The stored time of
-	// its last complete copy can then be a quarter of the earlier value old; see [host.Job.CheckGap].
+	// its last complete copy can then be a quarter of the earlier value old; see [host.Job.CheckGap]. It is cleared if the topic
+	// catches up without a suspicion.
 	wasShortenedInCrash bool
 
 	isAccepted, wasRepaired, isDone bool
@@ -99,6 +103,7 @@ func newRelay(t *testing.T, seed uint64, events *eventCounts) *relay {
 		topic.mirrors = [2]*chainMirror{{chainTopic: topic, server: ch.b, source: ch.a, link: "ab"}, {chainTopic: topic, server: ch.c, source: ch.b, link: "bc"}}
 		ch.topics, topics[topic.name] = append(ch.topics, topic), topic
 	}
+	ch.b.log = notingLog{fakeplane.Stored{Logs: ch.b.logs}, topics}
 	ch.b.onStored = func(m *store.Mirror) {
 		if m.Copy.Loss != "" {
 			topics[m.Topic].hadLossOnB.Store(true)
@@ -319,6 +324,9 @@ func (ch *relay) play() {
 			ch.playFault()
 		}
 		ch.pass(8 * chainTick)
+		for _, m := range ch.mirrors() {
+			m.wasShortenedInCrash = m.wasShortenedInCrash && m.last.Copy.Loss != ""
+		}
 	}
 
 	ch.note("the faults have ended, and the clients stop")
@@ -554,12 +562,9 @@ func (ch *relay) checkStopped(m *chainMirror, cause fsm.StopCause) {
 	}
 
 	err := m.checkAcknowledged()
-	// A loss is not passed along a chain: c is a true copy of b.
-	isFlawed := m.isAccepted || m.sourceHadLoss()
 	if m.isAccepted {
 		ch.events.count(cause.String() + " after an acceptance")
-	}
-	if !isFlawed {
+	} else {
 		err = errors.Join(err, m.checkNoHole(), m.checkNoDeletedKey())
 	}
 	if err != nil {
