@@ -18,6 +18,7 @@ const halvesIntroduction = `
 A half can't be created without its *required* keys. A *rejected* key is an error unless it has its default, and a
 change of a *fixed* key is an error. Other configs can require further keys, as SASL requires credentials.
 [` + "`validate.KeysFor`" + `](../validate/README.md#the-keys-of-each-mode) has these results for every key and edition.
+The later tables give a key's modes and connections separately, and a pair of them that this table rejects is an exception.
 
 | link.mode | connection.mode | required | rejected | fixed |
 |---|---|---|---|---|
