@@ -16,7 +16,8 @@ const shownLength = 60
 
 // show returns a value for a message: in quotes, shortened, and hidden if it may contain a secret.
 func show(value string) string {
-	if mayHoldSecret(userinfo.Replace(value, "")) {
+	// The line of a secret with an @ looks like a login, which would take the secret's key with it.
+	if userinfo.MayHoldSecret(value) || mayHoldSecret(userinfo.Replace(value, "")) {
 		return notShown
 	}
 	value = text.Clip(userinfo.HideAddresses(value), shownLength)

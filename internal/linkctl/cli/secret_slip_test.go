@@ -195,6 +195,18 @@ func TestASwallowedSecretIsInNoReport(t *testing.T) {
 	})
 }
 
+func TestNoMessageShowsAPartOfASwallowedPasswordAsAHost(t *testing.T) {
+	lines := []string{"ssl.key.password: a@plumjazz", "ssl.key.password:a@plumjazz", `sasl.jaas.config: M required password="a@plumjazz";`, "a:9092, ssl.key.password=a@plumjazz"}
+	for _, key := range link.Keys() {
+		for _, line := range lines {
+			request := link.NewCreateRequest("bootstrap.servers", "a.example.com:9092", key.Name, line)
+			if printed := fmt.Sprintf("%+v", validate.Create(request, nil)); strings.Contains(printed, "plumjazz") {
+				t.Errorf("for %s=%s this is printed: %s", key.Name, line, printed)
+			}
+		}
+	}
+}
+
 func TestAnExcerptShowsNoPartOfASwallowedPasswordAsAHost(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "mirror.properties")
 	if err := os.WriteFile(file, []byte("topics.include=\\\nssl.key.password: a@plumjazz[\n"), 0o600); err != nil {
