@@ -153,13 +153,13 @@ func (s *script) isUnderCondition() bool {
 func (s *script) enter(list ...*branch) {
 	for _, b := range list {
 		b.isCertain = b.function != "" && s.isCalled[b.function]
-		b.before = map[slot]slotState{}
-		b.after = s.pending
-		if b.after == nil {
-			b.after = map[slot]slotState{}
+		entered := new(*b) // a copy, because an instance enters it again
+		entered.before, entered.after = map[slot]slotState{}, s.pending
+		if entered.after == nil {
+			entered.after = map[slot]slotState{}
 		}
 		s.pending = nil
-		s.entered = append(s.entered, new(*b)) // a copy, because an instance enters it again
+		s.entered = append(s.entered, entered)
 	}
 }
 
@@ -200,6 +200,7 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 			}
 			s.setState(of, old)
 		}
+		b.before = nil // the branch stays reachable, and each one around it gets a copy of both maps
 		if b.hasNext {
 			s.pending = b.after
 			continue
@@ -215,7 +216,7 @@ func (s *script) leaveAfter(cmd *shellCommand, depth int) {
 			}
 			s.setState(of, result)
 		}
-		s.results[b.function] = b.after
+		s.results[b.function], b.after = b.after, nil
 	}
 }
 
