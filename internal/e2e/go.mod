@@ -3,12 +3,12 @@ module github.com/clusterlink-go/clusterlink/internal/e2e
 go 1.27.0
 
 require (
-	github.com/clusterlink-go/clusterlink v0.0.0-20270110110614-05f56ccba588
+	github.com/clusterlink-go/clusterlink v0.0.0-20270110115750-5820d6aa3a6a
 	github.com/clusterlink-go/clusterlink/internal/examples v0.0.0
-	github.com/clusterlink-go/clusterlink/store/boltstore v0.0.0-20270110110614-05f56ccba588
-	github.com/clusterlink-go/clusterlink/store/etcdstore v0.0.0-20270110110614-05f56ccba588
-	github.com/clusterlink-go/clusterlink/store/otel v0.0.0-20270110110614-05f56ccba588
-	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270110110614-05f56ccba588
+	github.com/clusterlink-go/clusterlink/store/boltstore v0.0.0-20270110115750-5820d6aa3a6a
+	github.com/clusterlink-go/clusterlink/store/etcdstore v0.0.0-20270110115750-5820d6aa3a6a
+	github.com/clusterlink-go/clusterlink/store/otel v0.0.0-20270110115750-5820d6aa3a6a
+	github.com/clusterlink-go/clusterlink/store/pgstore v0.0.0-20270110115750-5820d6aa3a6a
 	github.com/confluentinc/ccloud-sdk-go-v2/cmk v0.25.0
 	github.com/confluentinc/ccloud-sdk-go-v2/kafkarest v0.14.0
 	github.com/getkin/kin-openapi v0.154.0
